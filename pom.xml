@@ -211,16 +211,18 @@
     <eclipse-collections.version>13.0.0</eclipse-collections.version>
 
     <!-- Static analysis and format. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <jacoco.version>0.8.16</jacoco.version>
 
     <!-- All lint checks except those that are only noise here. For example, a try-with-resources guard is
          not referenced in its body (try), and exceptions are never serialized (serial). -->
     <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports,-this-escape</javac.lint>
-    <!-- InlineMeSuggester asks deprecated methods for an annotation that would be a new dependency. -->
-    <errorprone.args>-Xep:InlineMeSuggester:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
+    <!-- InlineMeSuggester asks deprecated methods for an annotation that would be a new dependency.
+         InlineFormatString rejects the templates of SQL and configurations that have a name.
+         MixedMutabilityReturnType rejects List.of() for an empty result that callers only read. -->
+    <errorprone.args>-Xep:InlineMeSuggester:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
     <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup</nullaway.args>
   </properties>
 

@@ -159,7 +159,7 @@ public interface Kv extends AutoCloseable {
 
   /** Like {@link #transact(Function)}, for a function without a result. */
   default void inTransaction(Consumer<Transaction> work) {
-    var unused =
+    var _ =
         transact(tx -> {
           work.accept(tx);
           return true;

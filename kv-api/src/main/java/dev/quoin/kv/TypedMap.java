@@ -268,7 +268,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     Objects.requireNonNull(function, "function");
     BiFunction<K, V, V> checked =
         (key, before) -> Objects.requireNonNull(function.apply(key, before));
-    var unused =
+    var _ =
         changeEach(
             keyspace.keys(ScannedSet.FULL_PAGES),
             (map, key) -> map.computeIfPresent(key, checked) != null);
@@ -356,7 +356,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         return keyspace.delete(cast(key));
       }
 
-      /** Like the inherited method, but without counting the whole keyspace, and in batches. */
+      // Like the inherited method, but without counting the whole keyspace, and in batches.
       @Override
       public boolean removeAll(Collection<?> keys) {
         List<K> first = stream().limit(keys.size() + 1L).toList();
@@ -407,7 +407,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         return removeEntries(filter::test);
       }
 
-      /** Like the inherited method, this loops over the smaller of the two collections. */
+      // Like the inherited method, this loops over the smaller of the two collections.
       @Override
       public boolean removeAll(Collection<?> entries) {
         return keyspace.keys(Scan.all().limit(entries.size() + 1L)).count() > entries.size()

@@ -1,6 +1,7 @@
 package dev.quoin.kv;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingDouble;
 import static java.util.Comparator.naturalOrder;
 import static java.util.Comparator.nullsFirst;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,7 +60,7 @@ final class TupleCodecTest {
           .thenComparing(key -> key.text().codePoints().toArray(), Arrays::compare)
           .thenComparing(All::bytes)
           .thenComparing(key -> key.day().name())
-          .thenComparing(All::small)
+          .thenComparingInt(All::small)
           .thenComparing(All::large)
           .thenComparing(All::time)
           .thenComparing(All::date)
@@ -77,13 +78,13 @@ final class TupleCodecTest {
   /** Adding zero turns -0.0 into 0.0. */
   private static final Comparator<Offer> OFFER_ORDER =
       comparing(Offer::price, nullsFirst(naturalOrder()))
-          .thenComparing(Offer::longitude, nullsFirst(comparing(value -> value + 0.0)))
-          .thenComparing(Offer::weight, nullsFirst(comparing(value -> value + 0.0f)))
+          .thenComparing(Offer::longitude, nullsFirst(comparingDouble(value -> value + 0.0)))
+          .thenComparing(Offer::weight, nullsFirst(comparingDouble(value -> value + 0.0f)))
           .thenComparing(
               Offer::order,
               nullsFirst(
                   comparing(OrderId::shop, nullsFirst(Comparator.<String>naturalOrder()))
-                      .thenComparing(OrderId::number)))
+                      .thenComparingLong(OrderId::number)))
           .thenComparing(Offer::local, nullsFirst(naturalOrder()))
           .thenComparing(Offer::zoned, nullsFirst(OffsetDateTime.timeLineOrder()))
           .thenComparing(Offer::text, nullsFirst(naturalOrder()));

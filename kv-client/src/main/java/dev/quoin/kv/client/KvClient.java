@@ -217,8 +217,7 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public void setCapacity(String keyspace, Capacity capacity) {
     Arguments.checkKeyspace(keyspace);
-    var unused =
-        call(new Request.SetCapacity(keyspace, capacity), Response.Done.class, done -> done);
+    var _ = call(new Request.SetCapacity(keyspace, capacity), Response.Done.class, done -> done);
   }
 
   /**
@@ -273,7 +272,7 @@ public final class KvClient implements Kv, BackupSource {
    *     responds; {@code CLOSED} if the client is closed
    */
   public void ping() {
-    var unused = call(new Request.Ping(), Response.Done.class, done -> done);
+    var _ = call(new Request.Ping(), Response.Done.class, done -> done);
   }
 
   @Override

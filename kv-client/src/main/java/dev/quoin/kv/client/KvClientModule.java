@@ -52,6 +52,7 @@ public final class KvClientModule extends AbstractModule {
     return () -> builder.transport(transport.get()).build();
   }
 
+  @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   private void warnOfIgnored(Injector injector) {
     Map<String, String> unset = new HashMap<>();
     if (builder.tracer == Tracer.NONE && builder.platform.tracer() == Tracer.NONE) {

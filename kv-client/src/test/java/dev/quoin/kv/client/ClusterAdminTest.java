@@ -66,16 +66,17 @@ class ClusterAdminTest {
   }
 
   private void answer(String name, RequestContext context, Request request, Responder responder) {
-    if (request instanceof Request.GetShardMap) {
-      responder.answer(new Response.Mapped(map), true);
-    } else if (request instanceof Request.ListReplicas) {
-      responder.answer(new Response.Replicas(List.of(replica(name))), true);
-    } else if (request instanceof Request.Describe) {
-      responder.answer(new Response.Described(Map.of("node", name)), true);
-    } else {
-      assertThat(context.session()).as("the catalog keeps no sessions").isZero();
-      changes.add(request);
-      responder.answer(Response.Done.INSTANCE, true);
+    switch (request) {
+      case Request.GetShardMap _ -> responder.answer(new Response.Mapped(map), true);
+      case Request.ListReplicas _ ->
+          responder.answer(new Response.Replicas(List.of(replica(name))), true);
+      case Request.Describe _ ->
+          responder.answer(new Response.Described(Map.of("node", name)), true);
+      default -> {
+        assertThat(context.session()).as("the catalog keeps no sessions").isZero();
+        changes.add(request);
+        responder.answer(Response.Done.INSTANCE, true);
+      }
     }
   }
 

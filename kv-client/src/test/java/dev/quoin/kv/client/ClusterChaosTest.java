@@ -76,7 +76,7 @@ class ClusterChaosTest {
     }
 
     private <T> void then(CompletableFuture<T> call, java.util.function.Consumer<T> next) {
-      CompletableFuture<?> unused =
+      var _ =
           call.thenAccept(next)
               .exceptionally(failure -> {
                 done.completeExceptionally(failure);

@@ -57,7 +57,7 @@ public final class MemoryNode implements RequestHandler, AutoCloseable {
   @Override
   public void handle(RequestContext context, Request request, Responder responder) {
     if (request instanceof Request.Watch watch) {
-      var unused =
+      var _ =
           service
               .watch(context, watch)
               .<Response>thenApply(changes -> changes)

@@ -124,15 +124,13 @@ abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
   }
 
   private static long heapBytes(@Nullable Object result) {
-    if (result instanceof Entry entry) {
-      return ResponseSize.heapBytes(List.of(entry));
-    } else if (result instanceof Page page) {
-      return ResponseSize.heapBytes(page.entries());
-    } else if (result instanceof ResultPage<?> page) {
-      return page.entries().stream().mapToLong(AsyncCall::heapBytes).sum();
-    } else if (result instanceof Map<?, ?> entries) {
-      return entries.values().stream().mapToLong(AsyncCall::heapBytes).sum();
-    }
-    return result instanceof Optional<?> found ? heapBytes(found.orElse(null)) : 0;
+    return switch (result) {
+      case Entry entry -> ResponseSize.heapBytes(List.of(entry));
+      case Page page -> ResponseSize.heapBytes(page.entries());
+      case ResultPage<?> page -> page.entries().stream().mapToLong(AsyncCall::heapBytes).sum();
+      case Map<?, ?> entries -> entries.values().stream().mapToLong(AsyncCall::heapBytes).sum();
+      case Optional<?> found -> heapBytes(found.orElse(null));
+      case null, default -> 0;
+    };
   }
 }

@@ -138,7 +138,7 @@ final class Commit {
   /** Like {@link #run}, for the store's own cleanup, which no caller waits to be durable. */
   static void runUnsynced(
       EmbeddedStore store, BitSet stripes, Deadline deadline, Consumer<LockedView> work) {
-    var unused =
+    var _ =
         run(
             store,
             stripes,

@@ -238,7 +238,7 @@ public final class EmbeddedKv implements Kv {
         rest = page.next();
       }
     }
-    var unused = store.directory.drop(name, 0);
+    var _ = store.directory.drop(name, 0);
   }
 
   /**

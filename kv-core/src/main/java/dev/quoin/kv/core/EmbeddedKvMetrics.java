@@ -62,7 +62,7 @@ public final class EmbeddedKvMetrics implements AutoCloseable {
 
   /** Like {@link #observe}, for a caller that cannot name Micrometer's types. */
   static void observeBound(EmbeddedKv kv, Object registry) {
-    var unused = observe(kv, "embedded", (MeterRegistry) registry);
+    var _ = observe(kv, "embedded", (MeterRegistry) registry);
   }
 
   static StorageListener boundListener(Object registry) {

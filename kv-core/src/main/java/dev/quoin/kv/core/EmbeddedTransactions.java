@@ -154,7 +154,7 @@ final class EmbeddedTransactions implements TransactionalStore {
     KeyspaceTable table =
         store.durability == Durability.SYNC ? store.directory.find(keyspace) : null;
     if (table != null) {
-      var unused =
+      var _ =
           Commit.run(
               store,
               StripedLocks.stripes(table.route().number(), key),

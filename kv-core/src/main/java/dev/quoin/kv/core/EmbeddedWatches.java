@@ -62,7 +62,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
         table == null && from != Query.ReadChanges.NOW
             ? part.thenCompose(found -> awaitKeyspace(request, found))
             : respond(keyspace, part);
-    var unused =
+    var _ =
         response.whenComplete((done, failure) -> {
           if (response.isCancelled()) {
             part.cancel(true);
@@ -82,7 +82,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
     long group = store.feed.group();
     Query.ReadChanges now =
         new Query.ReadChanges(keyspace, KeyRange.all(), group, Query.ReadChanges.NOW, false, 1, 0);
-    var unused = await(respond(keyspace, store.feed.read(now, deadline)));
+    var _ = await(respond(keyspace, store.feed.read(now, deadline)));
     deadline.check(Outcome.NOT_APPLIED);
     Revalidation call =
         new Revalidation(request, ReadToken.historyOf(""), keyspace, List.of(group));
@@ -110,7 +110,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
             Duration.ZERO,
             complete::run,
             EmbeddedWatches::logFailure);
-    var unused =
+    var _ =
         part.whenComplete((found, failure) -> {
           try {
             complete.run();

@@ -298,7 +298,7 @@ final class LockedView implements WriteView {
         return cursor.key();
       }
 
-      /** Returns false for a damaged entry, like {@link LockedView#has}. */
+      // Returns false for a damaged entry, like LockedView.has.
       @Override
       public boolean isExpired() {
         ValueHeader header = expires ? cursor.intactHeader() : null;

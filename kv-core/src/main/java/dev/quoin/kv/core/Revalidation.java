@@ -39,7 +39,10 @@ public record Revalidation(
   }
 
   private static @Nullable Bytes outer(@Nullable Bytes one, @Nullable Bytes other, int direction) {
-    return one == null || other == null ? null : one.compareTo(other) * direction > 0 ? one : other;
+    if (one == null || other == null) {
+      return null;
+    }
+    return Integer.signum(one.compareTo(other)) == direction ? one : other;
   }
 
   /** Returns the query for each of the {@link #groups}. */

@@ -154,7 +154,7 @@ final class WriteFeed {
       return history.read(query);
     }
     CompletableFuture<Boolean> pause = new CompletableFuture<>();
-    var unused = scheduler.schedule(() -> pause.complete(true), PUBLISH_POLL);
+    var _ = scheduler.schedule(() -> pause.complete(true), PUBLISH_POLL);
     return pause.thenCompose(over -> readAfter(write, query, deadline));
   }
 

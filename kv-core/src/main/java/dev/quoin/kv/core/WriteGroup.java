@@ -111,7 +111,7 @@ final class WriteGroup {
       Deadline deadline = new Deadline(store.clock, earliestNanos);
       store.expiries.keepUp(deadline);
       store.evictions.keepUp(keyspace, deadline);
-      var unused = Commit.run(store, stripes, Commit.Wait.IN_CALLER, deadline, this::stage);
+      var _ = Commit.run(store, stripes, Commit.Wait.IN_CALLER, deadline, this::stage);
     } catch (KvException e) {
       failure = e;
     }

@@ -91,7 +91,7 @@ class TransactionInstantTest {
           tx.increment("k", A, 1);
           boolean existed = false;
           try {
-            var unused = tx.scan("k", Scan.range(KeyRange.single(A)));
+            var _ = tx.scan("k", Scan.range(KeyRange.single(A)));
           } catch (KvException notANumber) {
             existed = true;
           }

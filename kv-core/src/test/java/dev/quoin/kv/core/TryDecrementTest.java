@@ -112,7 +112,7 @@ class TryDecrementTest {
   }
 
   private static void takeFive(Transaction tx) {
-    var unused = tx.tryDecrement(NAME, KEY, 5);
+    var _ = tx.tryDecrement(NAME, KEY, 5);
   }
 
   private long counter() {

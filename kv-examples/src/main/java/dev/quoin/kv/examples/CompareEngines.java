@@ -81,7 +81,7 @@ public final class CompareEngines {
   private static double perSecond(List<Bytes[]> records, Call call) {
     long began = System.nanoTime();
     for (Bytes[] record : records) {
-      var unused = call.on(record);
+      var _ = call.on(record);
     }
     return records.size() * 1e9 / (System.nanoTime() - began);
   }

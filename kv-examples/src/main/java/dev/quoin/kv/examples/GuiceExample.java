@@ -107,7 +107,7 @@ public final class GuiceExample {
 
   private static String embedded(Module engine) {
     Injector injector = Guice.createInjector(engine, new EmbeddedKvModule(), new KeyspacesModule());
-    try (Kv unused = injector.getInstance(Kv.class)) {
+    try (Kv _ = injector.getInstance(Kv.class)) {
       return application(injector);
     }
   }
@@ -119,7 +119,7 @@ public final class GuiceExample {
       String endpoint = String.valueOf(node.endpoints().get("main"));
       Module client = new KvClientModule(KvClient.builder().endpoints(endpoint));
       Injector injector = Guice.createInjector(transport, client, new KeyspacesModule());
-      try (Kv unused = injector.getInstance(Kv.class)) {
+      try (Kv _ = injector.getInstance(Kv.class)) {
         return application(injector) + " (" + describe(node) + ")";
       }
     }

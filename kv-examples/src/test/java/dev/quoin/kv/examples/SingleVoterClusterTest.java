@@ -58,7 +58,7 @@ class SingleVoterClusterTest {
         int before = acknowledged.size();
         for (int i = 1_000 * round; i < 1_000 * (round + 1); i++) {
           int number = i;
-          var unused =
+          var _ =
               keyspace.async().put(utf8("key" + i), value).thenRun(() -> acknowledged.add(number));
         }
         Awaits.until(() -> acknowledged.size() >= before + 500);

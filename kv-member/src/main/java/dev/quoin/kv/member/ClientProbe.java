@@ -61,7 +61,7 @@ final class ClientProbe {
   private void check() {
     try {
       // Unlike a ping, this needs a login. Any node answers it, without a leader.
-      var unused = client.describe();
+      var _ = client.describe();
       problem = null;
       interval = INTERVAL;
     } catch (KvException e) {

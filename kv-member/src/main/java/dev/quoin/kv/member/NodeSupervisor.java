@@ -209,7 +209,7 @@ final class NodeSupervisor {
       return true;
     }
     // The new node owes nothing to an earlier lack of memory.
-    var unused = exhaustion.hasOccurred();
+    var _ = exhaustion.hasOccurred();
     try {
       node = starter.get();
     } catch (RuntimeException | Error e) {

@@ -114,7 +114,7 @@ class MemberLifecycleTest {
       failsNextSync.set(true);
       throw new OutOfMemoryError("injected");
     });
-    var unused = users.withTimeout(Duration.ofSeconds(1)).async().increment(utf8("visits"), 1);
+    var _ = users.withTimeout(Duration.ofSeconds(1)).async().increment(utf8("visits"), 1);
     Awaits.until(() -> states.contains(MemberState.FAILED));
 
     assertThat(member.node()).isSameAs(first);
@@ -157,7 +157,7 @@ class MemberLifecycleTest {
     KvMember member = startWithFaults();
     Node first = member.node();
     failsSyncs = true;
-    var unused =
+    var _ =
         member
             .kv()
             .keyspace("users")

@@ -62,7 +62,7 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
   /** Waits until the node's catalog is recent enough to show whether the cluster has users. */
   private void poll() {
     if (!closed && !warnIfUsersExist() && !tryAllow()) {
-      var unused = scheduler.schedule(this::poll, POLL);
+      var _ = scheduler.schedule(this::poll, POLL);
     }
   }
 

@@ -45,6 +45,7 @@ final class Gauges<T> {
   }
 
   /** Removes these gauges from the registry, but not newer gauges that have replaced them. */
+  @SuppressWarnings("ReferenceEquality") // An equal gauge may belong to another owner.
   synchronized void remove() {
     for (Gauge gauge : gaugeList) {
       Meter.Id id = gauge.getId();

@@ -183,8 +183,7 @@ public final class NodeAssembly {
       log.watch(probe, backend.cluster());
       closers.add(log::close);
     }
-    var unused =
-        backend.failure().thenRun(() -> platform.scheduler().execute(node::closeAfterFailure));
+    var _ = backend.failure().thenRun(() -> platform.scheduler().execute(node::closeAfterFailure));
     started.complete(Optional.of(node));
     return node;
   }

@@ -129,7 +129,7 @@ final class StandaloneRequests implements RequestService {
   }
 
   private void watch(RequestContext context, Request.Watch watch, Caller caller) {
-    var unused =
+    var _ =
         store
             .watch(context, watch)
             .whenComplete((changes, failure) -> {

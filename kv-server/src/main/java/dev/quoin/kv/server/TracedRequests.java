@@ -29,6 +29,7 @@ final class TracedRequests implements RequestHandler {
   }
 
   /** Wraps a handler, or returns it unchanged if tracing is disabled. */
+  @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   static RequestHandler before(RequestHandler next, Tracer tracer) {
     return tracer == Tracer.NONE ? next : new TracedRequests(next, tracer);
   }
@@ -66,6 +67,7 @@ final class TracedRequests implements RequestHandler {
         : arrival;
   }
 
+  @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   private Arrival traced(Arrival arrival) {
     RequestContext context = arrival.context();
     Request request = arrival.request();

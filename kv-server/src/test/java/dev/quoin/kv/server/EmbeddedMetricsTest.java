@@ -55,7 +55,7 @@ class EmbeddedMetricsTest {
   @Test
   void storeThatOpensItsEngineReportsCallsAndSyncs() {
     EmbeddedKv kv = EmbeddedKv.open(directory);
-    var unused = EmbeddedKvMetrics.observe(kv, "orders", registry);
+    var _ = EmbeddedKvMetrics.observe(kv, "orders", registry);
     useAndClose(kv, "orders");
   }
 

@@ -76,7 +76,7 @@ class OverviewTest {
         ClientTransport client = nodes.nodes.network.client();
         Connection connection = nodes.nodes.connect(client, first);
         Connection other = nodes.nodes.connect(client, second)) {
-      try (Node unused = nodes.start("n3", directory, CLUSTER)) {
+      try (Node _ = nodes.start("n3", directory, CLUSTER)) {
         Awaits.until("every group to have a leader", () -> overview(connection).status().isReady());
         // The groups can elect leaders without n2, and this call is not retried.
         Awaits.until("n2 to join", second::isReady);

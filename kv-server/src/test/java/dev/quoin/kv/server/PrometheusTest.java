@@ -275,7 +275,7 @@ class PrometheusTest {
       assertThat(isReadyAfterAMinute(first, false)).isFalse();
       assertThat(isReadyAfterAMinute(first, true)).isTrue();
       try (Node second = nodes.start("n2", directory, CLUSTER)) {
-        try (Node unused = nodes.start("n3", directory, CLUSTER)) {
+        try (Node _ = nodes.start("n3", directory, CLUSTER)) {
           for (String name : List.of("n1", "n2", "n3")) {
             Awaits.until(() -> nodes.probe(name).isReady());
           }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DamagedLocationTest extends BackupFixture {
   private static final Retention NEWEST = new Retention(1, 0, 0, 0, Duration.ZERO);
 
-  private enum Fault {
+  enum Fault {
     FLIPPED,
     TRUNCATED,
     EMPTY,

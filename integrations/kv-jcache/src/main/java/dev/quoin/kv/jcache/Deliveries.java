@@ -64,7 +64,7 @@ final class Deliveries {
    */
   synchronized void reserveForWatch(long eventBytes) {
     isWatchWaiting = true;
-    var unused = awaitRoom(() -> isFull(1) && !queue.isEmpty(), Long.MAX_VALUE);
+    var _ = awaitRoom(() -> isFull(1) && !queue.isEmpty(), Long.MAX_VALUE);
     isWatchWaiting = false;
     count(OVERHEAD_BYTES + eventBytes);
   }
@@ -79,7 +79,7 @@ final class Deliveries {
 
   /** Waits until no event is queued or has reserved room, unless the caller is delivering one. */
   synchronized void awaitIdle(Duration timeout) {
-    var unused = awaitRoom(() -> bytes > 0 && !isCallerDelivering(), timeout.toNanos());
+    var _ = awaitRoom(() -> bytes > 0 && !isCallerDelivering(), timeout.toNanos());
   }
 
   /** Frees the room of an event that will not be added. */

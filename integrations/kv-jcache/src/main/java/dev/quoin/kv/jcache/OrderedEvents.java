@@ -134,7 +134,7 @@ final class OrderedEvents {
         () -> {
           NESTED.set(new ArrayDeque<>());
           try {
-            var unused = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
+            var _ = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
           } finally {
             NESTED.remove();
           }

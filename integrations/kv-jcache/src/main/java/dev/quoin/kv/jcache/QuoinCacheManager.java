@@ -72,7 +72,7 @@ public final class QuoinCacheManager implements CacheManager {
   /** Throws while the store does not answer, which makes the background task try again. */
   private void prepareOnceReachable() {
     try {
-      var unused = store.kv().capacity(settings.keyspace());
+      var _ = store.kv().capacity(settings.keyspace());
     } catch (KvException e) {
       if (e.code() == ErrorCode.CLOSED || closed.get()) {
         return;

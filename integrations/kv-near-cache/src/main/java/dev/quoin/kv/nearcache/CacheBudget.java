@@ -109,7 +109,8 @@ final class CacheBudget {
     }
     long excess = totalBytes.get() - (limit - limit / STEPS);
     while (excess > 0 && !candidates.isEmpty()) {
-      Account victim = candidates.stream().max(Comparator.comparing(Account::score)).orElseThrow();
+      Account victim =
+          candidates.stream().max(Comparator.comparingDouble(Account::score)).orElseThrow();
       candidates.remove(victim);
       Slots slots = victim.get();
       long before = victim.bytes.get();

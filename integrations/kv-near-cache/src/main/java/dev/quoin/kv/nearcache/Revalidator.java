@@ -61,7 +61,7 @@ final class Revalidator {
 
   static Revalidator start(RemoteKeyspace keyspace, Slots slots, Duration bound) {
     Revalidator revalidator = new Revalidator(keyspace, slots, bound);
-    var unused = revalidator.isConfirmed(revalidator.clock.nanos());
+    var _ = revalidator.isConfirmed(revalidator.clock.nanos());
     return revalidator;
   }
 
@@ -104,7 +104,7 @@ final class Revalidator {
       return;
     }
     Request request = new Request.Revalidate(slots.keyspace(), List.of(KeyRange.all()), token);
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(request)
             .thenCompose(it -> keyspace.sendInBackground(it, POLL_TIMEOUT))
             .thenAccept(response -> apply((Response.Invalidated) response, now))

@@ -149,7 +149,7 @@ class NearCacheSimulationTest {
     private void expire(Kv kv, NearCache<String, Long> near) {
       String key = "temporary" + temporaries++;
       kv.keyspace(KEYSPACE).put(utf8(key), utf8("1"), PutOptions.ALWAYS.expiresAfter(TIME_TO_LIVE));
-      var unused = near.get(key);
+      var _ = near.get(key);
       cluster.run(TIME_TO_LIVE);
       if (kv.keyspace(KEYSPACE).get(utf8(key)).isEmpty()) {
         cluster.run(BOUND);
@@ -241,34 +241,35 @@ class NearCacheSimulationTest {
     List<Bytes> loading = new ArrayList<>();
     return proxy(
         keyspace,
-        (real, method, arguments) -> {
-          if (firstOf(arguments) instanceof Request.Load load) {
-            loading.add(load.key());
-            try {
-              return method.invoke(real, arguments);
-            } finally {
-              loading.remove(load.key());
-            }
-          } else if (firstOf(arguments) instanceof Request.Revalidate poll) {
-            return ((RemoteKeyspace) real)
-                .sendInBackground(poll, (Duration) arguments[1])
-                .thenApply(Response.Invalidated.class::cast)
-                .thenApply(it ->
-                    new Response.Invalidated(
-                        it.token(),
-                        it.ranges(),
-                        it.keys().stream().filter(key -> !loading.contains(key)).toList(),
-                        it.all()));
-          } else if (firstOf(arguments) instanceof CallObserver observer) {
-            return ((RemoteKeyspace) real)
-                .observe((request, response) -> {
-                  if (!loading.contains(request.key())) {
-                    observer.ended(request, response);
-                  }
-                });
-          }
-          return method.invoke(real, arguments);
-        });
+        (real, method, arguments) ->
+            switch (firstOf(arguments)) {
+              case Request.Load load -> {
+                loading.add(load.key());
+                try {
+                  yield method.invoke(real, arguments);
+                } finally {
+                  loading.remove(load.key());
+                }
+              }
+              case Request.Revalidate poll ->
+                  ((RemoteKeyspace) real)
+                      .sendInBackground(poll, (Duration) arguments[1])
+                      .thenApply(Response.Invalidated.class::cast)
+                      .thenApply(it ->
+                          new Response.Invalidated(
+                              it.token(),
+                              it.ranges(),
+                              it.keys().stream().filter(key -> !loading.contains(key)).toList(),
+                              it.all()));
+              case CallObserver observer ->
+                  ((RemoteKeyspace) real)
+                      .observe((request, response) -> {
+                        if (!loading.contains(request.key())) {
+                          observer.ended(request, response);
+                        }
+                      });
+              case null, default -> method.invoke(real, arguments);
+            });
   }
 
   @Tag("campaign")

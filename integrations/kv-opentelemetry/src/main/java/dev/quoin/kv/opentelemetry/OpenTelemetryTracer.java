@@ -49,6 +49,7 @@ public final class OpenTelemetryTracer implements Tracer {
   }
 
   /** Returns a tracer backed by the given instance, or {@link Tracer#NONE} if that is a no-op. */
+  @SuppressWarnings("ReferenceEquality") // The provider that does nothing is a single instance.
   public static Tracer of(OpenTelemetry openTelemetry) {
     TracerProvider provider = openTelemetry.getTracerProvider();
     return provider == TracerProvider.noop() ? NONE : new OpenTelemetryTracer(provider.get(SCOPE));

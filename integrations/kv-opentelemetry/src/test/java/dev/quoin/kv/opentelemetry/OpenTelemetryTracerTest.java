@@ -65,7 +65,7 @@ final class OpenTelemetryTracerTest {
   void clientSpanIsAChildOfTheThreadsCurrentSpan() {
     try (Spans spans = new Spans(Sampler.alwaysOn())) {
       var order = spans.openTelemetry.getTracer("shop").spanBuilder("order").startSpan();
-      try (Scope unused = order.makeCurrent()) {
+      try (Scope _ = order.makeCurrent()) {
         spans.tracer().begin(Span.Kind.CLIENT, "put", null).end(null);
       }
       assertThat(spans.all().get(0).getParentSpanId())

@@ -52,7 +52,7 @@ final class TracedClusterTest {
   /** Puts an entry inside an application span, and returns the trace ID. */
   private String put(Kv kv) {
     Span order = spans.openTelemetry.getTracer("shop").spanBuilder("order").startSpan();
-    try (Scope unused = order.makeCurrent()) {
+    try (Scope _ = order.makeCurrent()) {
       kv.keyspace("default").put(utf8("secret key"), utf8("secret value"));
     } finally {
       order.end();

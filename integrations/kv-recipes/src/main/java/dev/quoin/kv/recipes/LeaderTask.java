@@ -133,7 +133,7 @@ public final class LeaderTask implements AutoCloseable {
      */
     public LeaderTask start() {
       try (Lease unusedLease = kv.lease(leaseTime)) {
-        var unused = unusedLease.election(election);
+        var _ = unusedLease.election(election);
       }
       LeaderTask task = new LeaderTask(this);
       platform.scheduler().executeBlocking(task::run);
@@ -195,7 +195,7 @@ public final class LeaderTask implements AutoCloseable {
       synchronized (this) {
         leader = null;
       }
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

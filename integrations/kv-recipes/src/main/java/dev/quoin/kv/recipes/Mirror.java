@@ -314,7 +314,7 @@ public final class Mirror<K, V> implements AutoCloseable {
       LOG.log(Level.WARNING, "the listener of " + this + " failed", e);
     }
     // An interrupt that the listener has left behind would end the mirror.
-    var unused = Thread.interrupted();
+    var _ = Thread.interrupted();
   }
 
   private void failed(Throwable failure) {

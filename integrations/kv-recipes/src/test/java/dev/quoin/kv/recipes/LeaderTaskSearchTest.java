@@ -37,7 +37,7 @@ class LeaderTaskSearchTest {
               }
               leaders.remove(process);
             };
-        var unused =
+        var _ =
             LeaderTask.of(process.kv(), "chief", work)
                 .leaseTime(Duration.ofSeconds(1))
                 .platform(process.platform())

@@ -52,7 +52,7 @@ class LeaderTaskTest {
   @Test
   void lostLeaseInterruptsTheFunctionWhichThenLeadsAgain(@TestKv Kv kv)
       throws InterruptedException {
-    try (LeaderTask unused = start(kv, "a")) {
+    try (LeaderTask _ = start(kv, "a")) {
       assertThat(events.take()).isEqualTo("a leads");
       kv.keyspace("locks").deleteRange(KeyRange.all());
       assertThat(events.take()).isEqualTo("a ends");
@@ -68,7 +68,7 @@ class LeaderTaskTest {
           tokens.add(token);
           throw new IOException("expected");
         };
-    try (LeaderTask unused = LeaderTask.of(kv, "chief", failing).start()) {
+    try (LeaderTask _ = LeaderTask.of(kv, "chief", failing).start()) {
       assertThat(tokens.take()).isLessThan(tokens.take());
     }
   }

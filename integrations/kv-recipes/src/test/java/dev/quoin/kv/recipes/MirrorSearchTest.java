@@ -117,7 +117,7 @@ class MirrorSearchTest {
           return result instanceof Watch watch
               ? proxy(
                   Watch.class,
-                  (unused, call, values) -> {
+                  (_, call, values) -> {
                     Object next = invoke(call, watch, values);
                     if (next instanceof Optional<?> change
                         && change.isPresent()

@@ -118,7 +118,7 @@ final class Claim {
   }
 
   void complete(Transaction tx) {
-    var unused =
+    var _ =
         layout.context.write(
             tx,
             this::toString,

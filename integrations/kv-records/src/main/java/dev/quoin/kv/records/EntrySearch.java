@@ -21,7 +21,7 @@ record EntrySearch(TableLayout<?, ?> layout) {
   void deleteEntries(Draft draft, IndexId index, Set<Bytes> ids) {
     List<Bytes> notes = ids.stream().map(layout.notes(index)::concat).toList();
     notes.forEach(draft::prefetch);
-    var unused = draft.stored(layout.progressKey(index));
+    var _ = draft.stored(layout.progressKey(index));
     notes.stream().filter(note -> draft.get(note) != null).forEach(draft::delete);
 
     List<Bytes> found = new ArrayList<>();

@@ -118,7 +118,7 @@ final class IndexPass<V> {
       }
     }
     // After a conflict, the next step starts from what is stored then.
-    var unused = draft.commit();
+    var _ = draft.commit();
     return true;
   }
 

@@ -190,7 +190,7 @@ final class IndexSearch<V> {
           StoredRow<V> row = layout.stored(stored);
           // An undecodable row fails the lookup that points to it, instead of silently going
           // missing.
-          var unused = row.value(index);
+          var _ = row.value(index);
           addIfMatching(row);
         }
         if (endsBy(unread.get(done++))) {

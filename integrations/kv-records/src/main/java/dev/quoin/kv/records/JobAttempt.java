@@ -112,7 +112,7 @@ final class JobAttempt {
 
   private void timeOut(Duration limit) {
     decide(Result.FAILED, new TimeoutException("the handler exceeded its time limit of " + limit));
-    var unused = context.platform().scheduler().schedule(this::giveUpOnThread, GRACE);
+    var _ = context.platform().scheduler().schedule(this::giveUpOnThread, GRACE);
   }
 
   private void giveUpOnThread() {
@@ -145,7 +145,7 @@ final class JobAttempt {
       thread = null;
       if (wasInterrupted) {
         // The interrupt was meant for this job, not for the executor's next task.
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
       }
       isFirst = result == null;
       if (isFirst) {

@@ -128,7 +128,7 @@ public final class Lookup<I, K, V> {
               .formatted(table, type.getSimpleName()));
     }
     List<@Nullable Object> all = with(fixed, leading);
-    var unused = encodeLeading(all);
+    var _ = encodeLeading(all);
     return new Lookup<>(
         table, base, type, codec, finder, all, next -> encodeLeading(with(all, next)));
   }

@@ -90,7 +90,7 @@ public final class QueueMetrics implements MeterBinder, AutoCloseable {
    */
   @CanIgnoreReturnValue
   public QueueMetrics watch(WorkQueue<?> queue) {
-    var unused = add(queue.layout, null);
+    var _ = add(queue.layout, null);
     return watch(queue.layout.context.kv());
   }
 

@@ -131,12 +131,11 @@ final class QueueRound {
     if (result == null) {
       afterCommit.add(claim.extend(draft));
       return;
-    } else if (result == JobAttempt.Result.COMPLETED) {
-      claim.endAsComplete(draft);
-    } else if (result == JobAttempt.Result.RELEASED) {
-      claim.release(draft);
-    } else {
-      claim.endAsFailed(draft, attempt.failure(), attempt.endMillis(), isFrugal);
+    }
+    switch (result) {
+      case COMPLETED -> claim.endAsComplete(draft);
+      case RELEASED -> claim.release(draft);
+      default -> claim.endAsFailed(draft, attempt.failure(), attempt.endMillis(), isFrugal);
     }
     settled.add(attempt);
   }

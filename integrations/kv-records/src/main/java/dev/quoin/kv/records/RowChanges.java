@@ -121,7 +121,7 @@ final class RowChanges<V> {
     if (rows.size() > 1) {
       rows.forEach(row -> prefetch(row.id));
       // The stored list may ask for notes that the remembered one did not.
-      var unused = layout.accept(draft.stored(layout.listKey));
+      var _ = layout.accept(draft.stored(layout.listKey));
       rows.forEach(row -> prefetch(row.id));
     }
   }
@@ -157,7 +157,7 @@ final class RowChanges<V> {
       if (state == State.READY) {
         indexer.update(draft, before, after);
       } else if (state != State.DROPPED) {
-        var unused = indexer.rewrite(draft, before, after, key -> rowsLacking(indexer, state, key));
+        var _ = indexer.rewrite(draft, before, after, key -> rowsLacking(indexer, state, key));
       }
     }
     for (IndexId index : stored.items().keySet()) {

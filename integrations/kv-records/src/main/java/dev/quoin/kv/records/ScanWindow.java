@@ -63,7 +63,7 @@ record ScanWindow(KeyRange range, boolean isReverse, @Nullable Position last) {
     CRC32C checksum = new CRC32C();
     checksum.update(isReverse ? 1 : 0);
     for (Bytes field :
-        List.of(
+        List.<Bytes>of(
             requireNonNull(range.from()), requireNonNull(range.to()), position.key, position.id)) {
       checksum.update(field.length());
       checksum.update(field.asByteBuffer());

@@ -51,10 +51,10 @@ public final class Sequence {
   /** Makes all later numbers greater than {@code used}, as after an import of numbered rows. */
   public void skipPast(long used) {
     if (tx != null) {
-      var unused = advance(last -> Math.max(last, used));
+      var _ = advance(last -> Math.max(last, used));
     } else {
       context.checkNoCapacity();
-      var unused = EscapedWrites.intended(() -> trySkip(used) || skipBesideWriters(used));
+      var _ = EscapedWrites.intended(() -> trySkip(used) || skipBesideWriters(used));
     }
   }
 

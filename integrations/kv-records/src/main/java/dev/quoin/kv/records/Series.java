@@ -76,7 +76,7 @@ final class Series implements JobLifecycle {
     this.rank = context.wallMillis();
     this.checkAtNanos = context.nanos();
     this.warnAtNanos = checkAtNanos;
-    var unused = next(rank);
+    var _ = next(rank);
   }
 
   static long occurrence(Bytes payload) {
@@ -100,7 +100,7 @@ final class Series implements JobLifecycle {
     if (context.nanos() - checkAtNanos < 0) {
       return false;
     }
-    var unused = context.write(null, layout::toString, this::declare);
+    var _ = context.write(null, layout::toString, this::declare);
     hasRank = true;
     checkAtNanos = context.nanos() + claimTime.toNanos();
     return true;
@@ -128,7 +128,7 @@ final class Series implements JobLifecycle {
     }
     Bytes slotKey = layout.slotKey(new Slot(state.millis(), ID, state.token()));
     // A quota admits the change only if it checks what it replaces.
-    var unused = draft.stored(slotKey);
+    var _ = draft.stored(slotKey);
     draft.delete(slotKey);
     moveAfter(draft, Math.max(now, stored.after), state.token());
     return true;

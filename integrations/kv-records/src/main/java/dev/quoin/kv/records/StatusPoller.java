@@ -115,7 +115,7 @@ final class StatusPoller {
       }
     } finally {
       if (!isStopped) {
-        var unused = scheduler.schedule(this::start, pause);
+        var _ = scheduler.schedule(this::start, pause);
       }
     }
   }

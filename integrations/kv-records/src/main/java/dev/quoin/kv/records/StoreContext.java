@@ -175,7 +175,8 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform, Kv
   }
 
   /** Waits until {@code event} has completed, or completes it when the time is over. */
-  void await(CompletableFuture<@Nullable Void> event, Duration time) throws InterruptedException {
+  void await(CompletableFuture<? extends @Nullable Object> event, Duration time)
+      throws InterruptedException {
     if (!event.isDone()) {
       Scheduler.Cancellable timer = platform.scheduler().schedule(() -> event.complete(null), time);
       try {

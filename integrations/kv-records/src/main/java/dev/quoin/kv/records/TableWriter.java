@@ -60,7 +60,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    */
   public void insert(K key, V row) {
     StoredRow<V> after = layout.encode(layout.id(key), row);
-    var unused = write(after.id, change -> change.insert(List.of(after)));
+    var _ = write(after.id, change -> change.insert(List.of(after)));
   }
 
   /** Calls {@link #insertAll(Iterable)} with the entries of a map, in its iteration order. */
@@ -96,7 +96,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   public void put(K key, V row) {
     StoredRow<V> after = layout.encode(layout.id(key), row);
     checkOverwrite(after.id);
-    var unused = write(after.id, change -> change.put(List.of(after)));
+    var _ = write(after.id, change -> change.put(List.of(after)));
   }
 
   /** Calls {@link #putAll(Iterable)} with the entries of a map, in its iteration order. */

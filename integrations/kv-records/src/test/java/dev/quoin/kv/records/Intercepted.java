@@ -12,6 +12,7 @@ final class Intercepted {
   private Intercepted() {}
 
   /** Returns a store that runs an action before it sends each conditional request. */
+  @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
   static Kv beforeEachCommit(Kv kv, Consumer<TransactionRequest> action) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {

@@ -69,7 +69,7 @@ final class Codecs {
   private static List<String> own(ApplicationContext context, QuoinProperties properties) {
     List<String> patterns = new ArrayList<>(properties.serialization().trustedClasses());
     try {
-      var unused = ClassPatterns.allowing(patterns);
+      var _ = ClassPatterns.allowing(patterns);
     } catch (IllegalArgumentException e) {
       throw new StartupException(
           TRUSTED_CLASSES + " is malformed: " + e.getMessage(),

@@ -3,6 +3,7 @@ package dev.quoin.kv.boot;
 import dev.quoin.kv.spi.internal.Units;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -16,7 +17,7 @@ final class DurationProperties extends AbstractBindHandler {
   }
 
   @Override
-  public Object onFailure(
+  public @Nullable Object onFailure(
       ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error)
       throws Exception {
     if (ExtraProperties.PREFIX.isAncestorOf(name) && target.getType().toClass() == Duration.class) {

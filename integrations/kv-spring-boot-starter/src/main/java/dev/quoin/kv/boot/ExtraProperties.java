@@ -4,6 +4,7 @@ import dev.quoin.kv.opener.StoreOpener;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -67,7 +68,7 @@ final class ExtraProperties extends AbstractBindHandler {
   }
 
   @Override
-  public <T> Bindable<T> onStart(
+  public <T> @Nullable Bindable<T> onStart(
       ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
     if (name.equals(PREFIX)) {
       Stream.concat(NAMES.stream(), JCACHE.stream())

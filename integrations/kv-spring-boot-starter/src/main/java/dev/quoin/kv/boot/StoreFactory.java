@@ -164,7 +164,7 @@ record StoreFactory(
     KvClient client = builder.build();
     try {
       if (properties.connectAtStartup()) {
-        var unused = client.keyspaces();
+        var _ = client.keyspaces();
       }
       return new Opened(client, client::close, null);
     } catch (KvException e) {

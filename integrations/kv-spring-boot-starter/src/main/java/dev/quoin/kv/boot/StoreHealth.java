@@ -40,7 +40,7 @@ record StoreHealth(boolean isUp, Map<String, Object> details) {
       if (kv instanceof KvClient client) {
         return of(client);
       }
-      var unused = kv.keyspace(Kv.DEFAULT_KEYSPACE).get(Bytes.utf8("health"));
+      var _ = kv.keyspace(Kv.DEFAULT_KEYSPACE).get(Bytes.utf8("health"));
       return new StoreHealth(true, Map.of("store", "embedded"));
     } catch (KvException e) {
       return new StoreHealth(false, Map.of("error", e.code() + ": " + e.getMessage()));

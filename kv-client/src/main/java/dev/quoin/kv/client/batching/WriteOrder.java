@@ -59,7 +59,7 @@ final class WriteOrder {
     for (Target target : targets(write, writer)) {
       CompletableFuture<?> all =
           delayed.merge(target, free, (earlier, own) -> CompletableFuture.allOf(earlier, own));
-      var unused = all.thenRun(() -> delayed.remove(target, all));
+      var _ = all.thenRun(() -> delayed.remove(target, all));
     }
   }
 

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * OVERLOADED}. A read with a large result {@linkplain LargeResults waits for room} and is repeated.
  * A write that returns values {@linkplain WriteResults waits} before it is sent.
  */
+@SuppressWarnings("ReferenceEquality") // DIRECT is a single instance.
 public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** The approximate size of an exception with its stack trace. */
   private static final int FAILURE_BYTES = 1 << 10;

@@ -25,6 +25,7 @@ public final class CallTracer {
   }
 
   /** Starts a call through {@code chain}, within a span if tracing is enabled. */
+  @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   Pending call(Interceptor chain, RequestContext context, Request request, Reply reply) {
     if (tracer == Tracer.NONE) {
       return chain.call(context, request, reply);

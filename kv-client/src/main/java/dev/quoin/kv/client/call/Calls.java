@@ -106,6 +106,7 @@ public final class Calls {
   }
 
   /** Starts a compound call, which {@code chain} splits into several requests. */
+  @SuppressWarnings("ReferenceEquality") // The defaults are single instances.
   public <T> CallFuture<T> call(
       Interceptor chain, long timeoutNanos, Request request, Function<Response, T> decoder) {
     RequestContext context = RequestContext.until(clock.nanos() + timeoutNanos);

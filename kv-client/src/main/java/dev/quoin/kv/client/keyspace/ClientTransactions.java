@@ -48,7 +48,7 @@ public record ClientTransactions(
     if (!isCluster.getAsBoolean()) {
       Check any = new Check.Unchanged(keyspace, key, null);
       try {
-        var unused = commit(new Request.Transact(List.of(any), List.of(), List.of()), nanos);
+        var _ = commit(new Request.Transact(List.of(any), List.of(), List.of()), nanos);
       } catch (KvException e) {
         // A read-only store opens no session, and has nothing to sync.
         if (e.code() != ErrorCode.UNSUPPORTED) {

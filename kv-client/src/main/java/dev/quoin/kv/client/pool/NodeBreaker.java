@@ -130,7 +130,7 @@ final class NodeBreaker {
   /** Lets Resilience4j count and publish a call that an open breaker rejects. */
   private void countRejection() {
     if (state == BreakerState.OPEN) {
-      boolean unused = breaker.tryAcquirePermission();
+      var _ = breaker.tryAcquirePermission();
     }
   }
 

@@ -61,6 +61,7 @@ public final class Nodes implements Interceptor {
   }
 
   /** Returns the best node for a call, which is {@code avoid} only if there is no other. */
+  @SuppressWarnings("ReferenceEquality") // Until members are known, both are the same list.
   public Node choose(@Nullable Node avoid) {
     List<Node> current = members;
     Node best = choose(current, avoid);

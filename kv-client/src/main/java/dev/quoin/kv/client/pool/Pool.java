@@ -438,7 +438,7 @@ final class Pool implements Interceptor {
         attempt.isDone()
             ? () -> {}
             : platform.scheduler().schedule(() -> markSlow(attempt), options.pingTimeout());
-    CompletableFuture<Connection> unused =
+    var _ =
         attempt.whenComplete((connection, failure) -> {
           timer.cancel();
           synchronized (this) {
@@ -515,8 +515,7 @@ final class Pool implements Interceptor {
     }
     waiting.clearFailures();
     listener.connected(endpoint, again);
-    CompletableFuture<@Nullable KvException> unused =
-        connection.closed().whenComplete((broken, failure) -> lost(pooled, broken));
+    var _ = connection.closed().whenComplete((broken, failure) -> lost(pooled, broken));
     if (healthCheckStarted.compareAndSet(false, true)) {
       scheduleHealthCheck();
     }

@@ -58,7 +58,7 @@ class BreakerTest {
     fixture.node.behaviour = call -> call.fail(code, Outcome.NOT_APPLIED);
   }
 
-  private enum Kind {
+  enum Kind {
     GET,
     PUT,
     SCAN,

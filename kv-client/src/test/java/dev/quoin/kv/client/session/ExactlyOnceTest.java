@@ -57,7 +57,7 @@ class ExactlyOnceTest {
         done.complete(true);
         return;
       }
-      CompletableFuture<?> unused =
+      var _ =
           keyspace
               .get(key)
               .whenComplete((found, failure) -> {
@@ -77,7 +77,7 @@ class ExactlyOnceTest {
           found.isEmpty()
               ? keyspace.putIfAbsent(key, next)
               : keyspace.compareAndSet(key, found.get().version(), next);
-      CompletableFuture<?> unused =
+      var _ =
           write.whenComplete((version, failure) -> {
             if (failure instanceof KvException e && e.outcome() == Outcome.IN_DOUBT) {
               inDoubt++;

@@ -202,7 +202,7 @@ final class MicroRaftGroup implements ConsensusGroup {
   private <T, R extends @Nullable Object> CompletableFuture<R> translate(
       CompletableFuture<T> raft, Function<T, R> value) {
     CompletableFuture<R> result = new CompletableFuture<>();
-    var unused =
+    var _ =
         raft.whenComplete((done, failure) -> {
           if (failure == null) {
             result.complete(value.apply(done));

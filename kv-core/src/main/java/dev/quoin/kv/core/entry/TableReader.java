@@ -138,7 +138,7 @@ public final class TableReader {
   /** Throws NOT_FOUND if a table was dropped, which a snapshot may show as empty instead. */
   public static void checkNotDropped(StorageEngine engine, Table table) {
     try {
-      var unused = engine.get(table, ANY_KEY);
+      var _ = engine.get(table, ANY_KEY);
     } catch (KvException e) {
       if (!isUnreadable(e)) {
         throw e;
@@ -220,7 +220,7 @@ public final class TableReader {
         try (Cursor cursor = keys(table, KeyRange.atLeast(probe), false)) {
           return walkBack(table, start, cursor.next() ? cursor.key() : null);
         } catch (KvException e) {
-          var unused = skipped(e);
+          var _ = skipped(e);
         }
       }
     }
@@ -235,7 +235,7 @@ public final class TableReader {
         lowest = cursor.key();
       }
     } catch (KvException e) {
-      var unused = skipped(e);
+      var _ = skipped(e);
     }
     return lowest == null ? null : Bytes.copyOf(lowest.asByteBuffer());
   }

@@ -54,6 +54,7 @@ public sealed interface ChangeBlock permits ChangeBlock.Recent, EncodedChanges {
     }
 
     /** Returns the size of the arrays behind the changes. Those of one request are adjacent. */
+    @SuppressWarnings("ReferenceEquality") // An array that is shared counts once.
     private static long viewedBytes(List<StoredChange> changes) {
       long bytes = 0;
       byte[] lastKey = null;

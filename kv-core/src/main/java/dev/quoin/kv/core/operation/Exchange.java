@@ -78,14 +78,15 @@ public final class Exchange {
 
   /** Returns false for a step that adds data of an unknown size. */
   private boolean add(Operation step) {
-    if (step instanceof PutOperation put) {
-      put(put.keyspace(), put.key(), put.value().length(), !put.changesOneRecord());
-    } else if (step instanceof IncrementOperation increment) {
-      put(increment.keyspace(), increment.key(), MIN_VALUE_BYTES, false);
-    } else if (step instanceof DeleteOperation delete) {
-      changes.put(new Key(delete.keyspace(), delete.key()), DELETED);
-    } else {
-      return !step.addsData();
+    switch (step) {
+      case PutOperation put ->
+          put(put.keyspace(), put.key(), put.value().length(), !put.changesOneRecord());
+      case IncrementOperation increment ->
+          put(increment.keyspace(), increment.key(), MIN_VALUE_BYTES, false);
+      case DeleteOperation delete -> changes.put(new Key(delete.keyspace(), delete.key()), DELETED);
+      default -> {
+        return !step.addsData();
+      }
     }
     return true;
   }

@@ -246,7 +246,7 @@ class ChangeHistoryTest {
   @Test
   void changeHistoryRecordsPreviousValuesOnlyBrieflyAfterAReaderAsksForThem() {
     assertThat(history.keepsPrevious()).isFalse();
-    var unused =
+    var _ =
         history.read(
             new Query.ReadChanges(KEYSPACE, KeyRange.all(), 9, Query.ReadChanges.NOW, true, 1, 0));
     assertThat(history.keepsPrevious()).isTrue();

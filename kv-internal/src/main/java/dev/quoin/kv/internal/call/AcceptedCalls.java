@@ -301,7 +301,7 @@ public final class AcceptedCalls {
         platform.scheduler().schedule(finished::countDown, Duration.ofNanos(nanos));
     try {
       // Also in real time, because this thread may be the one that drives a simulated scheduler.
-      boolean unused = finished.await(nanos, TimeUnit.NANOSECONDS);
+      var _ = finished.await(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -150,7 +150,7 @@ public final class WriteResults {
       return first;
     }
     if (!isCheckScheduled && !recent.isEmpty()) {
-      var unused = timer.apply(this::checkForStalls, STALL);
+      var _ = timer.apply(this::checkForStalls, STALL);
       isCheckScheduled = true;
     }
     return null;

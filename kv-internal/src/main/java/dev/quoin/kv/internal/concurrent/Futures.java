@@ -20,7 +20,7 @@ public final class Futures {
   public static <T extends @Nullable Object> CompletableFuture<T> unwrapping(
       CompletableFuture<T> future) {
     CompletableFuture<T> plain = new CompletableFuture<>();
-    var unused =
+    var _ =
         future.whenComplete((result, failure) -> {
           if (failure == null) {
             plain.complete(result);

@@ -93,7 +93,7 @@ final class Cleanups {
     for (Pending each : pending.toArray(Pending[]::new)) {
       if (now - each.dueNanos() >= 0 && inFlight.get() < MAX_IN_FLIGHT && pending.remove(each)) {
         inFlight.incrementAndGet();
-        var unused =
+        var _ =
             CompletableFuture.completedFuture(RETRY_TIMEOUT)
                 .thenCompose(each.retry()::start)
                 .whenComplete((isComplete, failure) -> {

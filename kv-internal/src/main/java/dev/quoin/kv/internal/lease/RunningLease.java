@@ -275,7 +275,7 @@ public final class RunningLease implements Lease {
       for (var each = todo.poll(); each != null && !hasEnded(); each = todo.poll()) {
         CompletableFuture<?> done = renew(each);
         if (!done.isDone()) {
-          var unused = done.whenComplete((result, failure) -> resume());
+          var _ = done.whenComplete((result, failure) -> resume());
           return;
         }
       }
@@ -375,7 +375,7 @@ public final class RunningLease implements Lease {
             e ->
                 LOG.log(
                     System.Logger.Level.WARNING, "failed to report a lost lease; will retry", e));
-    var unused = lost.thenRun(notification::request);
+    var _ = lost.thenRun(notification::request);
   }
 
   /** Registers the watch that a waiter blocks on, so that {@link #wake} can close it. */

@@ -61,7 +61,7 @@ record TicketElection(String name, RunningLease lease, TicketQueue queue) implem
         return;
       }
       // A failed read is ignored, because the next poll tries again.
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(queue.first())
               .thenCompose(first -> queue.keyspace().async().scan(first))
               .thenAccept(this::report)

@@ -98,7 +98,7 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker, Pre
   }
 
   private void run(Runnable step) {
-    var unused =
+    var _ =
         call(() -> {
           step.run();
           return true;

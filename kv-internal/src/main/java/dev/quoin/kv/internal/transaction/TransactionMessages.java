@@ -53,15 +53,16 @@ public final class TransactionMessages {
   }
 
   private static Request part(TransactionRequest.Operation operation) {
-    if (operation instanceof TransactionRequest.Put put) {
-      return put(put.keyspace(), put.key(), put.value(), put.expiry());
-    } else if (operation instanceof TransactionRequest.Delete delete) {
-      return new Request.Delete(delete.keyspace(), delete.key(), DeleteOptions.ALWAYS);
-    } else if (operation instanceof TransactionRequest.Increment increment) {
-      return new Request.Update(
-          increment.keyspace(), increment.key(), new Edit.Increment(increment.delta()));
-    }
-    return new Request.Get(operation.keyspace(), operation.key(), ReadOptions.DEFAULT);
+    return switch (operation) {
+      case TransactionRequest.Put put -> put(put.keyspace(), put.key(), put.value(), put.expiry());
+      case TransactionRequest.Delete delete ->
+          new Request.Delete(delete.keyspace(), delete.key(), DeleteOptions.ALWAYS);
+      case TransactionRequest.Increment increment ->
+          new Request.Update(
+              increment.keyspace(), increment.key(), new Edit.Increment(increment.delta()));
+      case TransactionRequest.Get get ->
+          new Request.Get(get.keyspace(), get.key(), ReadOptions.DEFAULT);
+    };
   }
 
   static Request put(String keyspace, Bytes key, Bytes value, Expiry expiry) {

@@ -85,7 +85,7 @@ public final class WatchPoll {
   /** Sends the request, after a pause if it is a retry. Does not block. */
   public void send(RequestHandler node, Responder responder) {
     if (failures > 0) {
-      var unused =
+      var _ =
           platform.scheduler().schedule(() -> sendNow(node, responder), pause(platform, failures));
     } else {
       sendNow(node, responder);

@@ -128,7 +128,7 @@ final class WatchSubscription implements Flow.Subscription {
     if (response == null) {
       CompletableFuture<Response.Changes> next = watch.sendPoll(PollingWatch.MAX_WAIT);
       pendingPoll = next;
-      var unused = next.whenComplete((changes, failure) -> drainTask.request());
+      var _ = next.whenComplete((changes, failure) -> drainTask.request());
       return;
     }
     try {
@@ -142,7 +142,7 @@ final class WatchSubscription implements Flow.Subscription {
       }
       Duration pause = watch.pauseAfter(known);
       pausing = true;
-      var unused = scheduler.schedule(this::resume, pause);
+      var _ = scheduler.schedule(this::resume, pause);
     }
   }
 

@@ -62,7 +62,7 @@ public final class KindTable<T, W, R> {
 
   /** Adds the row of a message without fields. */
   public <M extends T> void addEmpty(int number, Class<M> type, M message) {
-    add(number, type, (out, unused) -> {}, in -> message);
+    add(number, type, (out, _) -> {}, in -> message);
   }
 
   /** Adds a row for some messages of a class. The first row that accepts a message encodes it. */
@@ -79,7 +79,7 @@ public final class KindTable<T, W, R> {
     if (byNumber.set(number, row) != null) {
       throw new IllegalArgumentException("two rows have the number " + number);
     }
-    byType.computeIfAbsent(type, unused -> new ArrayList<>()).add(row);
+    byType.computeIfAbsent(type, _ -> new ArrayList<>()).add(row);
   }
 
   /** Writes a message's number and fields, or throws IllegalArgumentException if it has no row. */

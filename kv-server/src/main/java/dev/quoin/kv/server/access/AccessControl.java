@@ -153,6 +153,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return rights(who) != null;
   }
 
+  @SuppressWarnings("ReferenceEquality") // NOBODY is a single instance.
   static KvException invalidIdentity(Identity who) {
     return who == Identity.NOBODY
         ? unauthenticated(NO_CREDENTIALS)
@@ -202,6 +203,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   }
 
   /** Returns the request to pass on, or null if it has been rejected. */
+  @SuppressWarnings("ReferenceEquality") // Only an audited call has another responder.
   private @Nullable Arrival admitted(Arrival arrival) {
     Request request = arrival.request();
     RequestType type = RequestType.of(request);

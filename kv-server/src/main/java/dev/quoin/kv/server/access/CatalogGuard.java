@@ -77,7 +77,7 @@ public final class CatalogGuard {
                         .formatted(absent.iterator().next())))
             : new ReducedTransaction(transact, absent).execute(store, context);
     // The result holds if the keyspaces are still absent afterwards.
-    var unused =
+    var _ =
         result.whenComplete((response, failure) ->
             whenCurrent(
                 context,
@@ -111,7 +111,7 @@ public final class CatalogGuard {
 
   /** Runs a step once the node's view is current, which reading any capacity makes it. */
   private void whenCurrent(RequestContext context, RequestService.Caller caller, Runnable step) {
-    var unused =
+    var _ =
         DirectCall.execute(
                 store,
                 RequestContext.until(context.deadlineNanos()),

@@ -18,7 +18,7 @@ public record DropGuard(RequestService store) {
       store.execute(context, request, caller);
       return;
     }
-    var unused =
+    var _ =
         DirectCall.forEach(
                 store,
                 RequestContext.until(context.deadlineNanos()),

@@ -109,7 +109,7 @@ final class FetchedKeys implements KeySource {
   @Override
   public synchronized boolean refresh() {
     boolean retries = lastError != null && config.refresh().compareTo(MIN_PAUSE) > 0;
-    var unused = fetchAfter(retries ? MIN_PAUSE : config.refresh());
+    var _ = fetchAfter(retries ? MIN_PAUSE : config.refresh());
     boolean result = changed;
     changed = false;
     return result;

@@ -67,7 +67,7 @@ final class FirstAdministrator {
     Request put = new Request.Put(Accounts.KEYSPACE, key, value, options);
     RequestContext context =
         RequestContext.until(platform.clock().nanos() + KnownAccounts.TIMEOUT.toNanos());
-    var unused =
+    var _ =
         DirectCall.execute(store, context, put)
             .whenComplete((response, failure) -> {
               if (response instanceof Response.Written) {

@@ -40,7 +40,7 @@ final class JwksClient {
     this.files = platform.files();
     Path ca = config.ca();
     this.tls = ca == null ? null : Tls.open(TlsFiles.authority(ca), platform);
-    var unused = request();
+    var _ = request();
   }
 
   @Nullable Tls tls() {
@@ -79,7 +79,7 @@ final class JwksClient {
             request(),
             HttpResponse.BodyHandlers.ofByteArrayConsumer(
                 chunk -> chunk.ifPresent(bytes -> append(bytes, body, status))));
-    var unused =
+    var _ =
         exchange.whenComplete((response, failure) -> {
           if (failure == null) {
             status.complete(response.statusCode());

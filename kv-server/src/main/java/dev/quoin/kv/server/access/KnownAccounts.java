@@ -141,7 +141,7 @@ final class KnownAccounts implements AutoCloseable {
     if (read.isDone()) {
       endRead(number, now, read);
     } else {
-      var unused =
+      var _ =
           read.whenComplete(
               (entries, failure) -> platform.scheduler().execute(() -> endRead(number, now, read)));
     }

@@ -71,7 +71,7 @@ final class Logins {
     boolean isToken =
         credentials.isToken() || (tokens != null && Tokens.isToken(credentials.password()));
     CompletableFuture<Identity> identified = new CompletableFuture<>();
-    var unused =
+    var _ =
         (isToken ? byToken(credentials) : byPassword(credentials, fingerprint, client, known))
             .whenComplete((found, failure) -> {
               if (found != null) {
@@ -119,7 +119,7 @@ final class Logins {
       AccountTable.@Nullable User user, String password, Bytes fingerprint, AccountTable known) {
     if (user == null) {
       // Takes as long as a check, so that response times do not reveal which users exist.
-      var unused = passwordHash.apply(password);
+      var _ = passwordHash.apply(password);
       return false;
     }
     AuthenticatedUser meanwhile = verified.get(fingerprint);

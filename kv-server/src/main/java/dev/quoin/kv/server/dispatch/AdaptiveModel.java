@@ -104,7 +104,7 @@ final class AdaptiveModel implements ExecutionModel {
   private void startWindow(long now) {
     windowNanos = now;
     waitedNanos = 0;
-    var unused = load.getAsDouble();
+    var _ = load.getAsDouble();
   }
 
   @Override

@@ -199,6 +199,7 @@ public final class Dispatcher implements RequestHandler {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The pools may be one object.
   private void submit(ExecutionModel model, CallBatch run) {
     boolean waits = waitsForSync(run.first());
     if (!(waits ? model.executeBlocking(run) : model.execute(run))) {

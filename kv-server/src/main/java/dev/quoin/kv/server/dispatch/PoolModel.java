@@ -69,8 +69,8 @@ final class PoolModel implements ExecutionModel {
     while (true) {
       try {
         return queue.take();
-      } catch (InterruptedException e) {
-        Thread.interrupted();
+      } catch (InterruptedException _) {
+        // Throwing has cleared the interrupt.
       }
     }
   }

@@ -93,7 +93,7 @@ public final class Overviews implements AutoCloseable {
     for (String node : map.nodes().keySet()) {
       pending.put(node, node.equals(self.name()) ? localReport() : fetchReport(cluster, node));
     }
-    var unused =
+    var _ =
         CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
             .thenRunAsync(
                 () -> {

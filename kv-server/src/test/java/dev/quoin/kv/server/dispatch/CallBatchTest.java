@@ -137,13 +137,11 @@ class CallBatchTest {
     AtomicInteger turn = new AtomicInteger();
     service.answer =
         () -> {
-          switch (turn.incrementAndGet()) {
+          return switch (turn.incrementAndGet()) {
             case 2 -> throw KvException.notApplied(ErrorCode.TOO_LARGE, "too large");
             case 3 -> throw new IllegalStateException("a bug");
-            default -> {
-              return Response.Found.NOTHING;
-            }
-          }
+            default -> Response.Found.NOTHING;
+          };
         };
     handleAll(dispatching, List.of(GET, GET, GET, GET));
     assertThat(responders.get(0).answer()).isEqualTo(Response.Found.NOTHING);

@@ -27,7 +27,7 @@ public interface Scheduler {
   /** Blocks the calling thread until {@code future} has completed, normally or not. */
   default void await(CompletableFuture<?> future) throws InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
-    var unused = future.whenComplete((result, failure) -> done.countDown());
+    var _ = future.whenComplete((result, failure) -> done.countDown());
     done.await();
   }
 

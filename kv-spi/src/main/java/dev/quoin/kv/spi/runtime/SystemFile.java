@@ -201,6 +201,7 @@ final class SystemFile implements StorageFile {
     return !WindowsFileStore.IS_WINDOWS;
   }
 
+  @SuppressWarnings("MustBeClosedChecker") // Releasing the region closes its arena.
   private MappedRegion mapRegion(MapMode mode, int size) throws IOException {
     MappedRegion[] mapped = new MappedRegion[1];
     withChannel(current -> {
@@ -254,6 +255,7 @@ final class SystemFile implements StorageFile {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Another thread may have replaced the channel.
   private synchronized void reopen(FileChannel broken, ClosedChannelException cause)
       throws IOException {
     if (closed) {

@@ -43,7 +43,7 @@ public final class TransformingEngine extends ForwardingStorageEngine {
 
     Set<String> tables = engine.tableNames();
     if (tables.isEmpty() && !engine.isReadOnly()) {
-      var unused = engine.table(MARK);
+      var _ = engine.table(MARK);
     } else if (!tables.isEmpty() && !tables.contains(MARK)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,

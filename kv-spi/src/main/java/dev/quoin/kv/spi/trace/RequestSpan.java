@@ -14,6 +14,7 @@ public final class RequestSpan {
    *
    * @param parent the parent context, as for {@link Tracer#begin}
    */
+  @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   public static Span begin(
       Tracer tracer, Span.Kind kind, Request request, @Nullable String parent) {
     String operation = RequestType.of(request).label();

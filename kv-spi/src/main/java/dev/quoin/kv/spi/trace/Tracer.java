@@ -22,6 +22,7 @@ public interface Tracer {
   Span begin(Span.Kind kind, String name, @Nullable String parent);
 
   /** Returns a tracer that adds the given attribute to every span. */
+  @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   default Tracer with(String attribute, String value) {
     return this == NONE
         ? NONE

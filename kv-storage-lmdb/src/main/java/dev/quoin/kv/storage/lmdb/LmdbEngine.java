@@ -393,7 +393,7 @@ public final class LmdbEngine implements StorageEngine, NeighbourReader {
 
     @Override
     public void markAsLongLived() {
-      var unused = view.markReported();
+      var _ = view.markReported();
     }
 
     @Override

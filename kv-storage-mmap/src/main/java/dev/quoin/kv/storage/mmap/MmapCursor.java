@@ -114,7 +114,7 @@ final class MmapCursor implements Cursor {
   public boolean next() {
     int ticket = gate.enter();
     try {
-      var unused = view.get();
+      var _ = view.get();
       if (lease.hasEnded()) {
         throw KvException.notApplied(ErrorCode.CLOSED, "cursor is closed");
       }

@@ -105,7 +105,6 @@ public final class MmapEngineFactory implements StorageEngineFactory {
 
   @Override
   public void checkSettings(Map<String, String> settings) {
-    var unused =
-        base.forNode(Path.of(""), Platform.system(), StorageListener.NONE, settings).build();
+    var _ = base.forNode(Path.of(""), Platform.system(), StorageListener.NONE, settings).build();
   }
 }

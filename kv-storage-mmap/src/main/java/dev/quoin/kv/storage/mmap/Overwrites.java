@@ -185,7 +185,7 @@ final class Overwrites {
       load();
       settleWithLock();
     } catch (InternalError e) {
-      var unused = log.interrupted(e);
+      var _ = log.interrupted(e);
     } finally {
       gate.leave(ticket);
     }
@@ -248,7 +248,7 @@ final class Overwrites {
       }
       MapFaults.surface();
     } catch (InternalError e) {
-      var unused = log.interrupted(e);
+      var _ = log.interrupted(e);
       throw e;
     }
     settled = added.getPlain();

@@ -41,7 +41,7 @@ class ReclaimTest {
       for (int round = 0; round < 2; round++) {
         Collections.shuffle(live, new Random(round));
         while (live.size() > full / 2) {
-          engine.delete(table, key(live.remove(live.size() - 1)), Durability.BUFFERED);
+          engine.delete(table, key(live.removeLast()), Durability.BUFFERED);
         }
         fill(engine, valueBytes);
         assertThat(live.size()).isGreaterThan(full * 9 / 10);

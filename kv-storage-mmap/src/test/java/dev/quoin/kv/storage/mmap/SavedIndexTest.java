@@ -396,7 +396,7 @@ class SavedIndexTest {
     int choice = random.nextInt(300);
     String name = "t" + random.nextInt(3);
     Table table = engine.table(name);
-    Map<Bytes, Bytes> expected = tables.computeIfAbsent(name, unused -> new TreeMap<>());
+    Map<Bytes, Bytes> expected = tables.computeIfAbsent(name, _ -> new TreeMap<>());
     if (choice == 0) {
       engine.dropTable(table);
       tables.remove(name);

@@ -73,7 +73,6 @@ public final class RocksEngineFactory implements StorageEngineFactory {
 
   @Override
   public void checkSettings(Map<String, String> settings) {
-    var unused =
-        base.forNode(Path.of(""), Platform.system(), StorageListener.NONE, settings).build();
+    var _ = base.forNode(Path.of(""), Platform.system(), StorageListener.NONE, settings).build();
   }
 }

@@ -19,7 +19,7 @@ final class ProtobufVersion {
   /** Throws UNSUPPORTED if the generated messages do not run on the application's protobuf. */
   static void check() {
     try {
-      var unused = KvProto.getDescriptor();
+      var _ = KvProto.getDescriptor();
     } catch (LinkageError e) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,

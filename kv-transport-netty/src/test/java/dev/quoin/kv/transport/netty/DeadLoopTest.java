@@ -38,7 +38,7 @@ class DeadLoopTest {
         }
       }
 
-      var unused = listener.drain(Duration.ofSeconds(5));
+      var _ = listener.drain(Duration.ofSeconds(5));
 
       ListenOptions samePort = ListenOptions.at(listener.endpoint()).clusterId("test");
       transport.listen(samePort, (node, group, payload) -> {}).close();

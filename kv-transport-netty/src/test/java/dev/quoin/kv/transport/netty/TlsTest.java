@@ -270,6 +270,7 @@ final class TlsTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // A reload creates another context.
   void certificateReloadKeepsExistingConnectionsOpen() throws Exception {
     Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
     ClientTransport before = client(authority.trust());

@@ -57,7 +57,7 @@ record AuthenticationStep(HttpExchange exchange, HttpRequest head, Login login, 
     if (response instanceof Response.Failed failed && failed.code() == ErrorCode.UNAUTHENTICATED) {
       // Record the denied request in the audit log, with its keyspace.
       ConnectionContext connection = exchange.connection();
-      var unused =
+      var _ =
           connection
               .handler()
               .authorize(Identity.NOBODY, connection.login().client(), then.request());

@@ -75,7 +75,7 @@ final class ConsolePagesTest {
     String ports = cluster.formatted(FreePorts.next(1), FreePorts.next(1));
     try (WebNode first = WebNode.start(directory.resolve("1"), ports)) {
       String second = ports.replace("name = n1", "name = n2");
-      try (WebNode unused = WebNode.start(directory.resolve("2"), second)) {
+      try (WebNode _ = WebNode.start(directory.resolve("2"), second)) {
         String entry = "/v1/keyspaces/default/entries/%FF";
         Awaits.until(
             "the cluster to accept a write",

@@ -202,7 +202,7 @@ final class ConsoleTest extends ConsoleFixture {
 
     browser.click("Keys");
     browser.awaitText("#entries", "not responding");
-    try (WebNode unused = WebNode.start(directory, settings)) {
+    try (WebNode _ = WebNode.start(directory, settings)) {
       browser.awaitText("#entries", "lasting");
       assertThat(browser.text("#stale")).isEmpty();
     }

@@ -149,7 +149,7 @@ final class TextConnectionTest {
     try (EmbeddedClient client = resp((c, request, responder) -> responders.add(responder))) {
       client.send("GET a\r\n");
       assertThat(responders.get(0).isCancelled()).isFalse();
-      var unused = client.channel().close();
+      var _ = client.channel().close();
       client.channel().runPendingTasks();
       assertThat(responders.get(0).isCancelled()).isTrue();
       answer(responders.get(0));
@@ -191,7 +191,7 @@ final class TextConnectionTest {
         };
     try (EmbeddedClient client = resp(counting)) {
       client.ask("SET a " + "x".repeat(10_000) + "\r\n");
-      var unused = client.channel().write(Unpooled.wrappedBuffer(new byte[UNREAD_BYTES]));
+      var _ = client.channel().write(Unpooled.wrappedBuffer(new byte[UNREAD_BYTES]));
       handled[0] = 0;
       client.send("GET a\r\n".repeat(100));
       assertThat(handled[0]).isZero();

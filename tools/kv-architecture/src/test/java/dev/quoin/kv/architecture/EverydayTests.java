@@ -67,6 +67,7 @@ final class EverydayTests {
     return violations;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Each method has one node.
   private void check(
       List<ClassNode> hierarchy,
       List<MethodNode> outerSetup,
@@ -111,6 +112,7 @@ final class EverydayTests {
   /**
    * Returns whether a method may run for every test. A kit calls those that a subclass overrides.
    */
+  @SuppressWarnings("ReferenceEquality") // Each method has one node.
   private static boolean isSetup(MethodNode method, List<MethodNode> all) {
     if (has(method.visibleAnnotations, TEST)) {
       return false;

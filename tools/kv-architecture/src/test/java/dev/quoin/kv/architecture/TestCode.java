@@ -114,7 +114,7 @@ final class TestCode {
     return classes
         .computeIfAbsent(
             name,
-            unused ->
+            _ ->
                 directories.stream()
                     .map(directory -> directory.resolve(name + ".class"))
                     .filter(Files::exists)

@@ -182,6 +182,7 @@ final class TestTiersTest {
 
     @Test
     @Tag("integration")
+    @SuppressWarnings("JUnitMethodInvoked") // The call is the fixture.
     void taggedProcess() throws Exception {
       processInAFixture();
     }

@@ -146,7 +146,7 @@ final class MistakeRunbookTest {
     RecordStore store = RecordStore.of(kv, "users");
     Instant open = Instant.ofEpochMilli(deployment.clock().wallMillis() + 1_000);
     AtomicBoolean hasFailed = new AtomicBoolean();
-    try (Workers unused =
+    try (Workers _ =
         store
             .task("report", after -> after.isBefore(open) ? open : open.plus(Duration.ofDays(1)))
             .start(job -> {
@@ -159,7 +159,7 @@ final class MistakeRunbookTest {
     deployment.awaitArchive();
 
     deployment.dropUsers();
-    try (Workers unused =
+    try (Workers _ =
         store.task("report", after -> after.plus(Duration.ofDays(1))).start(job -> {})) {
       write(store, "after", hasTable);
       Awaits.until("the task", () -> TaskStatus.read(store, "report") != null);
@@ -179,8 +179,7 @@ final class MistakeRunbookTest {
 
   private static void assertEachJobRunsOnce(RecordStore store, int count) throws Exception {
     Map<String, Integer> runs = new ConcurrentHashMap<>();
-    try (Workers unused =
-        mails(store).start(8, job -> runs.merge(job.payload(), 1, Integer::sum))) {
+    try (Workers _ = mails(store).start(8, job -> runs.merge(job.payload(), 1, Integer::sum))) {
       Awaits.until("the jobs", () -> runs.size() >= count);
     }
     assertThat(runs).hasSize(count).containsKey("before0");

@@ -83,7 +83,7 @@ final class RunbookTest {
       mails.addIfAbsent("19a5f3c2e1b00000c41d7e02a9b35f68", "nobody");
       mails.add("ann");
       assertThat(next()).contains("mails", "2 due");
-      try (Workers unused =
+      try (Workers _ =
           mails.start(
               1,
               job -> {

@@ -31,7 +31,7 @@ final class CacheCallers {
     @Override
     public void round(String id) {
       long count = number(keyspace.get(counter));
-      var unused = near.get(key);
+      var _ = near.get(key);
       Bytes value = value(id);
       keyspace.put(key, value);
       assertThat(near.get(key).map(entry -> entry.value())).contains(value);
@@ -83,7 +83,7 @@ final class CacheCallers {
       assertThat(cache().getAndPut("own", id)).isEqualTo(first);
       assertThat(cache().replace("own", id, first)).isTrue();
       assertThat(cache().get("own")).isEqualTo(first);
-      var unused = cache().getAndPut("busy", id);
+      var _ = cache().getAndPut("busy", id);
     }
 
     @Override

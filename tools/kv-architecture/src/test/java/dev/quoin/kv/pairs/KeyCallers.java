@@ -194,7 +194,7 @@ final class KeyCallers {
     public void round(String id) {
       Bytes value = value(id);
       keyspace.put(key, value);
-      var unused =
+      var _ =
           tenant
               .kv()
               .read(
@@ -269,7 +269,7 @@ final class KeyCallers {
     @Override
     public void round(String id) {
       pollIdleWatches();
-      var unused = watch();
+      var _ = watch();
       Bytes value = value(id);
       keyspace.put(key, value);
       while (true) {
@@ -284,7 +284,7 @@ final class KeyCallers {
     @Override
     public void read() {
       pollIdleWatches();
-      var unused = next(Duration.ofSeconds(1));
+      var _ = next(Duration.ofSeconds(1));
     }
 
     /** These watch a keyspace that is never written, so no event may end them. */

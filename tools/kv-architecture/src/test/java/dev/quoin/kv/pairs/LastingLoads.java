@@ -124,7 +124,7 @@ final class LastingLoads {
       List<Optional<Entry>> seen = new ArrayList<>();
       try (Watch watch = keyspace.watch(KeyRange.single(COUNTER))) {
         // The counter stands still only while its store is full or its keyspace absent.
-        var unused = watch.next(Duration.ofMillis(300));
+        var _ = watch.next(Duration.ofMillis(300));
         seen.add(keyspace.get(COUNTER));
       }
       seen.add(keyspace.scan(Scan.prefix(COUNTER)).entries().stream().findFirst());

@@ -98,7 +98,7 @@ final class RecipeCallers {
     @Override
     public void round(String id) {
       AtomicLong token = new AtomicLong();
-      try (LeaderTask unused =
+      try (LeaderTask _ =
           LeaderTask.of(tenant.kv(), "leaders", token::set).platform(tenant.platform()).start()) {
         tenant.await("a term", tenant.nanos(), () -> token.get() != 0);
       }

@@ -180,7 +180,7 @@ final class RecordCallers {
 
     @Override
     public boolean contend() {
-      var unused = older().update(1, row -> row + ".");
+      var _ = older().update(1, row -> row + ".");
       return true;
     }
   }
@@ -294,7 +294,7 @@ final class RecordCallers {
     public void round(String id) {
       long began = tenant.nanos();
       for (int i = 0; i < stuckJobs; i++) {
-        var unused = queue.addIfAbsent("stuck-" + i, LastingLoads.FULL_KEYSPACE);
+        var _ = queue.addIfAbsent("stuck-" + i, LastingLoads.FULL_KEYSPACE);
       }
       assertThat(queue.addIfAbsent(id, tenant.value(id))).isTrue();
       tenant.await("job " + id, began, () -> queue.get(id).isEmpty());

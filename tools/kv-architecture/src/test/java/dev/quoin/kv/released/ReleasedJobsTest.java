@@ -37,7 +37,7 @@ final class ReleasedJobsTest {
           RecordStore.of(kv, "shops", "acme")
               .withPlatform(new TestClock(now).platform())
               .queue("mails", Codec.utf8());
-      try (Workers unused = mails.start(4, job -> ran.add(job.payload()))) {
+      try (Workers _ = mails.start(4, job -> ran.add(job.payload()))) {
         Awaits.until("an empty queue", () -> mails.counts().equals(new QueueCounts(0, 0, 0)));
       }
     }

@@ -109,7 +109,7 @@ final class ReleasedRecordsTest {
     assertThat(mails.retry("dead")).isTrue();
 
     Set<String> payloads = ConcurrentHashMap.newKeySet();
-    try (Workers unused = mails.start(2, job -> payloads.add(job.payload()))) {
+    try (Workers _ = mails.start(2, job -> payloads.add(job.payload()))) {
       Awaits.until("all due jobs", () -> payloads.size() == 52);
     }
     assertThat(payloads).contains("running", "dead", "waiting49").doesNotContain("delayed");

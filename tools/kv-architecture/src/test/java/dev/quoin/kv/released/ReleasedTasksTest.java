@@ -86,7 +86,7 @@ final class ReleasedTasksTest {
   void interruptedTaskRunsItsLatestOccurrence() throws Exception {
     Platform later = new TestClock(Instant.parse("2027-02-01T12:00:00Z")).platform();
     CompletableFuture<Instant> occurrence = new CompletableFuture<>();
-    try (Workers unused =
+    try (Workers _ =
         shop.withPlatform(later)
             .task("report", Schedule.every(Duration.ofDays(1)))
             .start(job -> occurrence.complete(job.payload()))) {

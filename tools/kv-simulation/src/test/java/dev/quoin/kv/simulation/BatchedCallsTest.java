@@ -201,7 +201,7 @@ class BatchedCallsTest {
     long decider = ClusterOperations.groups(cluster, "deciding").get(0);
     // A shard waits for some seconds if the coordinator is alive.
     TransactionId id = new TransactionId(Long.MAX_VALUE, 1);
-    var unused = node.coordinate(id);
+    var _ = node.coordinate(id);
     Command prepare =
         new Command.Prepare(
             id, decider, List.of(), List.of(Operation.step(route, write)), PrepareMode.EXACT, 0);

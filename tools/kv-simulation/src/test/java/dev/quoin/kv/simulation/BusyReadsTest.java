@@ -213,7 +213,7 @@ class BusyReadsTest {
 
   private CompletableFuture<Applied> prepare(int number, String key) {
     TransactionId id = new TransactionId(Long.MAX_VALUE, number);
-    var unused = node().coordinate(id);
+    var _ = node().coordinate(id);
     int keyspaceNumber = cluster.shardMap().keyspace(NAME).number();
     Operation put = new PutOperation(keyspaceNumber, utf8(key), utf8("v"), Condition.ALWAYS, 0);
     return submit(new Command.Prepare(id, group(), List.of(), List.of(put), false));

@@ -51,7 +51,7 @@ class ForwardedRequestsTest {
       activeCallers--;
       return;
     }
-    var unused =
+    var _ =
         send(cluster, node, call % 2 == 0, "k" + caller + "/" + call / 2 % 8)
             .thenAccept(response -> {
               done++;
@@ -70,7 +70,7 @@ class ForwardedRequestsTest {
             : new Request.Get(Kv.DEFAULT_KEYSPACE, utf8(key), ReadOptions.DEFAULT);
     CompletableFuture<Response> answer = new CompletableFuture<>();
     long deadline = cluster.world().time().nanos() + TIMEOUT.toNanos();
-    var unused =
+    var _ =
         node.call(
             RequestContext.until(deadline),
             request,

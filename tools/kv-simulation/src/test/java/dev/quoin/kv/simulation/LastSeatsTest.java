@@ -93,7 +93,7 @@ class LastSeatsTest {
           () ->
               kv.inTransaction(tx -> {
                 attempts++;
-                var unused = tx.tryDecrement(NAME, SEATS, 1);
+                var _ = tx.tryDecrement(NAME, SEATS, 1);
                 cluster.run(Duration.ofMillis(100));
               }));
     }

@@ -123,7 +123,7 @@ class OneShardReadsTest {
     cluster.after(
         500,
         () -> {
-          var unused = submit.apply(new Command.Resolve(id, now));
+          var _ = submit.apply(new Command.Resolve(id, now));
         });
 
     assertThat(exists(way)).isTrue();

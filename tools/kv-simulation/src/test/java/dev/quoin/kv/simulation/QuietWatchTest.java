@@ -36,7 +36,7 @@ class QuietWatchTest {
               .time()
               .schedule(
                   () -> {
-                    var unused = keyspace.async().put(key, key);
+                    var _ = keyspace.async().put(key, key);
                   },
                   Duration.ofSeconds(1));
           assertThat(watch.next(Duration.ofSeconds(10)).orElseThrow().key()).isEqualTo(key);

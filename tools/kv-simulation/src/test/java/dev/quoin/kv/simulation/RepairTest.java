@@ -313,7 +313,7 @@ class RepairTest {
       assertThat(failure(() -> administer(cluster, Action.CANCEL_MOVE, "", 1)))
           .hasMessageContaining("no replica of group 1 is moving");
       cluster.node(target).slowSyncs(Duration.ofMillis(400).toNanos());
-      var unused =
+      var _ =
           cluster.call(
               new Request.ChangeNode(source, Request.NodeChange.DRAIN, false),
               UnaryOperator.identity());

@@ -130,7 +130,7 @@ class SequentialReadsTest {
   /** The client sends these in batches. */
   private Version lastOfConcurrentPuts() {
     for (int i = 0; i < 40; i++) {
-      var unused = settings.async().put(utf8("other" + i), ONE);
+      var _ = settings.async().put(utf8("other" + i), ONE);
     }
     CompletableFuture<Version> last = settings.async().put(KEY, ONE);
     cluster.until("the put is done", last::isDone);
@@ -155,6 +155,7 @@ class SequentialReadsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @SuppressWarnings("ReferenceEquality") // It asks which reader this is.
   void getIsNeverOlderThanAWatchedChangeUnlikeThatOfAnotherClient(boolean isSpread) {
     create(isSpread);
     Keyspace stranger = cluster.client().keyspace(NAME);
@@ -163,7 +164,7 @@ class SequentialReadsTest {
 
     try (Watch watch = settings.watch(KeyRange.all())) {
       for (int i = 0; i < 4 * ROUNDS; i++) {
-        var unused = operator.async().put(KEY, ONE);
+        var _ = operator.async().put(KEY, ONE);
         Version shown = watch.next(TIMEOUT).orElseThrow().version();
         Keyspace reader = i % 2 == 0 ? settings : stranger;
         boolean isStale = sequential(reader).compareTo(shown) < 0;

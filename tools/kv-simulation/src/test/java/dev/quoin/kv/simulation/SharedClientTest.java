@@ -91,7 +91,7 @@ class SharedClientTest {
         if (writes) {
           keyspace.put(key, key);
         } else {
-          var unused = keyspace.get(key);
+          var _ = keyspace.get(key);
         }
         cluster.run(Duration.ofNanos(random.nextInt(400_000)));
       }

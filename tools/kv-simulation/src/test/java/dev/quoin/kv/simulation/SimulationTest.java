@@ -71,7 +71,7 @@ class SimulationTest {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed)) {
       try (Lease lease = cluster.client().lease(time)) {
         for (char name = 'a'; name <= 'l'; name++) {
-          var unused = lease.lock("account/" + name).lock(time);
+          var _ = lease.lock("account/" + name).lock(time);
         }
         cluster.run(time);
       }

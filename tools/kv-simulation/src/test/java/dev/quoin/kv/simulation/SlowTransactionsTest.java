@@ -57,7 +57,7 @@ class SlowTransactionsTest {
       cluster.run(Duration.ofSeconds(5));
       String follower = "n1".equals(node(cluster, "n1").shard(1).leader()) ? "n2" : "n1";
       if (isCoordinated) {
-        var unused = node(cluster, follower).coordinate(ID);
+        var _ = node(cluster, follower).coordinate(ID);
       }
       submit(cluster, new Command.Prepare(ID, 2, List.of(), List.of(PUT), false));
       long began = cluster.world().time().nanos();
@@ -75,7 +75,7 @@ class SlowTransactionsTest {
       cluster.node("n1").fillDisk(0);
       Command large =
           new PutOperation(1, utf8("large"), Bytes.copyOf(new byte[20_000]), Condition.ALWAYS, 0);
-      var unused =
+      var _ =
           node(cluster, "n1")
               .shard(1)
               .submit(Submission.of(large), cluster.node("n1").deadline(Duration.ofSeconds(1)));

@@ -418,7 +418,7 @@ class SplitTest {
 
   private static void repeat(AtomicBoolean ending, Supplier<CompletableFuture<?>> call) {
     if (!ending.get()) {
-      var unused = call.get().thenRun(() -> repeat(ending, call));
+      var _ = call.get().thenRun(() -> repeat(ending, call));
     }
   }
 

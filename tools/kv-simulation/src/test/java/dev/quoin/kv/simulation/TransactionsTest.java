@@ -53,7 +53,7 @@ class TransactionsTest {
         (original, arguments) -> {
           KvException lost =
               new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "the answer is lost", null);
-          var unused = meanwhile.get().thenRun(() -> responder.fail(lost));
+          var _ = meanwhile.get().thenRun(() -> responder.fail(lost));
           return null;
         };
     return Proxies.intercept(Responder.class, responder, Map.of("answer", lose));

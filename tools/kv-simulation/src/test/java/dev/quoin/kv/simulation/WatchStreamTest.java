@@ -46,7 +46,7 @@ class WatchStreamTest {
       RequestHandler handler =
           (context, request, responder) -> {
             Duration timeout = Duration.ofNanos(context.deadlineNanos() - time.nanos());
-            var unused =
+            var _ =
                 cluster
                     .node(node)
                     .call(request, timeout, UnaryOperator.identity())

@@ -81,7 +81,7 @@ final class WordLists {
 
   /** Appends a word at the current leader until it is acknowledged, which may repeat the word. */
   void commit(long group, String word) {
-    var unused =
+    var _ =
         poll(
             word + " to commit",
             () ->

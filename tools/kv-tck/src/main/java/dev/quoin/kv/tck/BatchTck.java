@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests filling, writing and reusing write batches. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class BatchTck extends StorageSuite {
   private WriteBatch batch;
   private Table other;

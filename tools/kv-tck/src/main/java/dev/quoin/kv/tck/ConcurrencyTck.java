@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the visibility and atomicity of writes across threads. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class ConcurrencyTck extends StorageSuite {
   private static final int WRITERS = 3;
   private static final int KEYS = 24;

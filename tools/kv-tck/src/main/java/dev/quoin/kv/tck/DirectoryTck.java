@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 
 /** Tests the engine's directory: locking, the marker file, and rejection of foreign directories. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class DirectoryTck extends StorageSuite {
   private static final int FUTURE_FORMAT = 999_999_999;
 

@@ -78,6 +78,7 @@ final class ErrorPlatform {
     return files.stream().mapToLong(file -> file.toFile().length()).sum();
   }
 
+  @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
   private <T> T wrap(Class<T> type, Object target) {
     return type.cast(
         Proxy.newProxyInstance(

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that interrupts neither fail calls nor affect other threads, and stay set. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class InterruptTck extends StorageSuite {
   private static final List<Durability> DURABILITIES = List.of(Durability.values());
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests closing an engine, and the calls that must fail afterwards. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class LifecycleTck extends StorageSuite {
   LifecycleTck(EngineUnderTest subject) {
     super(subject);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the declared limits: the maximum works, and one byte more is rejected without effect. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class LimitsTck extends StorageSuite {
   /** Limits above this size are not tested, because that would take too much memory. */
   private static final int TESTED_BYTES = 64 << 20;

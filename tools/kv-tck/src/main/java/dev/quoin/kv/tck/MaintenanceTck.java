@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests settings, compaction, verification and statistics. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class MaintenanceTck extends StorageSuite {
   MaintenanceTck(EngineUnderTest subject) {
     super(subject);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests reading, writing, replacing and deleting single values. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class ReadWriteTck extends StorageSuite {
   ReadWriteTck(EngineUnderTest subject) {
     super(subject);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests creating, listing, isolating and dropping tables. */
+@SuppressWarnings("JUnitMethodInvoked") // Some tests repeat another one before they check more.
 abstract class TableTck extends StorageSuite {
   private static final String LONGEST_NAME = "n".repeat(64);
 

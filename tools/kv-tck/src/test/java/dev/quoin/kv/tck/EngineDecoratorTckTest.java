@@ -21,6 +21,7 @@ class EngineDecoratorTckTest extends EngineDecoratorTck {
   }
 
   @Test
+  @SuppressWarnings("JUnitMethodInvoked") // The test method is what is examined.
   void kitNamesAForgottenMethod(@TempDir Path directory) {
     EngineDecoratorTck kit =
         new EngineDecoratorTck() {

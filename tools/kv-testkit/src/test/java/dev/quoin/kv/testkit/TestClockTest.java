@@ -19,8 +19,8 @@ class TestClockTest {
     Scheduler scheduler = clock.platform().scheduler();
     List<String> ran = new CopyOnWriteArrayList<>();
     scheduler.schedule(() -> ran.add("cancelled"), Duration.ofHours(1)).cancel();
-    var unused = scheduler.schedule(() -> ran.add("day"), Duration.ofDays(1));
-    unused = scheduler.schedule(() -> ran.add("two days"), Duration.ofDays(2));
+    var _ = scheduler.schedule(() -> ran.add("day"), Duration.ofDays(1));
+    var _ = scheduler.schedule(() -> ran.add("two days"), Duration.ofDays(2));
 
     clock.advance(Duration.ofDays(1));
     Awaits.until(() -> !ran.isEmpty());

@@ -137,7 +137,7 @@ final class TypedApiTest {
     logger.setFilter(record -> warnings.add(record.getMessage()));
     try {
       kv.transact(tx -> {
-        var unused =
+        var _ =
             List.of(
                 counts.getAll(List.of("read", "scanned", "added", "unwritten")),
                 counts.in(tx).get("read"),

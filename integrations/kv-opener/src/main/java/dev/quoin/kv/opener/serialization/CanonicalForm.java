@@ -245,7 +245,7 @@ public final class CanonicalForm {
     for (RecordComponent component : record.getClass().getRecordComponents()) {
       Method accessor = component.getAccessor();
       try {
-        var unused = accessor.trySetAccessible();
+        var _ = accessor.trySetAccessible();
         values.add(accessor.invoke(record));
       } catch (ReflectiveOperationException e) {
         throw new IOException("cannot read " + accessor, e);

@@ -103,7 +103,8 @@ final class InheritedValues {
       sizes.add(keys.size());
     }
     // The copy also has the immutable collections, which were written in another form.
-    return collections.stream().allMatch(each -> sizes.remove((Integer) keysOf(each).size()));
+    return collections.stream()
+        .allMatch(each -> sizes.remove(/* element */ (Integer) keysOf(each).size()));
   }
 
   private static Set<?> keysOf(Object collection) {

@@ -132,7 +132,7 @@ public final class TrustedSerialization implements Codec<Object> {
   private void checkRestored(InheritedValues written, Bytes bytes) throws IOException {
     InheritedValues copy = new InheritedValues();
     try (Input in = new Input(bytes, copy)) {
-      var unused = in.readValue();
+      var _ = in.readValue();
       if (written.hasSameCollections(copy)) {
         return;
       }
@@ -213,7 +213,7 @@ public final class TrustedSerialization implements Codec<Object> {
         stored.getFields(),
         current.getFields(),
         Comparator.comparing(ObjectStreamField::getName)
-            .thenComparing(ObjectStreamField::getTypeCode)
+            .thenComparingInt(ObjectStreamField::getTypeCode)
             .thenComparing(field -> String.valueOf(field.getTypeString())));
   }
 

@@ -181,7 +181,7 @@ final class Backlog {
       round = changes.values().stream().limit(WRITES_PER_ROUND).toList();
     }
     if (clear > 0) {
-      var unused = target.clear();
+      var _ = target.clear();
       synchronized (this) {
         clearsApplied = clear;
       }

@@ -188,7 +188,7 @@ final class CacheEntries {
   @Nullable Object writeIfAbsent(Bytes id, Bytes value, Function<Found, @Nullable Object> decoder) {
     if (backlog.find(id) != null) {
       // Fails at once during an outage, instead of waiting for the backlog.
-      var unused = keyspace.get(id);
+      var _ = keyspace.get(id);
     }
     if (!backlog.await(() -> backlog.find(id) == null, keyspace.timeout())) {
       throw KvException.notApplied(
@@ -232,7 +232,7 @@ final class CacheEntries {
 
   private boolean deleteAll() {
     // Notices an outage within the short timeout.
-    var unused = keyspace.get(prefix);
+    var _ = keyspace.get(prefix);
     return Prefixes.delete(store.keyspace(), prefix) > 0;
   }
 

@@ -286,7 +286,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
                     ? own.run(loader).<@Nullable Object>thenApply(value -> value)
                     : running.result();
               }
-              var unused =
+              var _ =
                   loadAsync(id, own, loader)
                       .whenComplete((value, failure) -> {
                         loads.remove(id, own);

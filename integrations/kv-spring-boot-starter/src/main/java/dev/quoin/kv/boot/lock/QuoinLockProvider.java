@@ -61,7 +61,7 @@ public final class QuoinLockProvider implements ExtensibleLockProvider {
     @Override
     protected void doUnlock() {
       // Unlike a blocking call, join() is not cancelled when the task is interrupted.
-      var unused =
+      var _ =
           Futures.join(
               keyspace
                   .async()

@@ -189,7 +189,7 @@ public final class QuoinLockRegistry implements LockRegistry<Lock>, AutoCloseabl
       try {
         Optional<Hold> hold = lease.tryLock(name, timeout);
         hold.ifPresent(acquired -> held.put(owner(), new Held(acquired, 1)));
-        var unused = releases.get();
+        var _ = releases.get();
         return hold.isPresent();
       } catch (KvException e) {
         if (e.code() == ErrorCode.CANCELLED && Thread.interrupted()) {

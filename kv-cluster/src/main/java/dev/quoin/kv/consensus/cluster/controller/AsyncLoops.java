@@ -22,7 +22,7 @@ final class AsyncLoops {
 
   private static void repeat(
       Executor executor, Supplier<CompletableFuture<Boolean>> step, CompletableFuture<Void> done) {
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(step)
             .thenComposeAsync(Supplier::get, executor)
             .whenComplete((isLast, failure) -> {

@@ -163,7 +163,7 @@ final class CapacityKeeper {
 
     void startIfDue() {
       if (evictor.isDue() && isCurrent() && busy.add(evictor)) {
-        var unused =
+        var _ =
             CompletableFuture.completedFuture(this)
                 .thenComposeAsync(Round::run, remote.executor())
                 .whenComplete((isComplete, failure) -> {

@@ -142,7 +142,7 @@ final class MoveExecutor {
     GroupMember member = replication.member(active.move().group());
     Group group = state.groups().get(active.move().group());
     if (member != null && member.leads() && !member.isChanging() && group != null) {
-      var unused = member.refresh();
+      var _ = member.refresh();
       stepRaftMove(active, progress, group, member, state);
     }
   }

@@ -75,7 +75,7 @@ final class QuotaKeeper {
     nextNanos = remote.nanos() + PERIOD.toNanos();
     Map<String, Usage> nodes = new ConcurrentHashMap<>();
     // A node that does not respond is left out: it is probably not admitting writes either.
-    var unused =
+    var _ =
         CompletableFuture.allOf(
                 state.nodes().values().stream()
                     .filter(CatalogState.Node::isMember)
@@ -102,7 +102,7 @@ final class QuotaKeeper {
       return;
     }
     long began = remote.nanos();
-    var unused =
+    var _ =
         measure(number, Objects.requireNonNull(state.pools().get(keyspace.pool())).groups())
             .thenCompose(bytes -> {
               measured.compute(

@@ -40,7 +40,7 @@ record Remote(
   /** Returns a future that completes at a time. */
   CompletableFuture<?> at(long timeNanos) {
     CompletableFuture<Boolean> reached = new CompletableFuture<>();
-    var unused =
+    var _ =
         platform
             .scheduler()
             .schedule(

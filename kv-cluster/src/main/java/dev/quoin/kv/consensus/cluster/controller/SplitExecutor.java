@@ -181,26 +181,27 @@ final class SplitExecutor {
   }
 
   private CompletableFuture<?> step(Split split, Progress progress) {
-    if (split.stage() == Split.Stage.COPYING) {
-      return remote
-          .change(new RenewSplit(split.firstChild()))
-          .thenCompose(renewed -> {
-            SplitAttempt attempt = new SplitAttempt(remote, split, renewed.number());
-            progress.attempt = attempt;
-            // Requests are waiting, so activate the children without waiting for a tick.
-            return attempt
-                .run(progress.nextCutoverNanos)
-                .thenCompose(done -> activate(split, renewed.number(), progress));
-          });
-    } else if (split.stage() == Split.Stage.CANCELLING) {
-      return forAll(split.parents(), parent -> setRole(parent, split.attempt(), ShardRole.SERVING))
-          .thenCompose(done -> remote.change(new EndSplit(split.firstChild(), split.stage())));
-    } else if (split.stage() == Split.Stage.RETAINED) {
-      return remote.change(new EndSplit(split.firstChild(), split.stage()));
-    }
-    return progress.isActive
-        ? awaitOutcomes(split, progress)
-        : activate(split, split.attempt(), progress);
+    return switch (split.stage()) {
+      case COPYING ->
+          remote
+              .change(new RenewSplit(split.firstChild()))
+              .thenCompose(renewed -> {
+                SplitAttempt attempt = new SplitAttempt(remote, split, renewed.number());
+                progress.attempt = attempt;
+                // Requests are waiting, so activate the children without waiting for a tick.
+                return attempt
+                    .run(progress.nextCutoverNanos)
+                    .thenCompose(done -> activate(split, renewed.number(), progress));
+              });
+      case CANCELLING ->
+          forAll(split.parents(), parent -> setRole(parent, split.attempt(), ShardRole.SERVING))
+              .thenCompose(done -> remote.change(new EndSplit(split.firstChild(), split.stage())));
+      case RETAINED -> remote.change(new EndSplit(split.firstChild(), split.stage()));
+      default ->
+          progress.isActive
+              ? awaitOutcomes(split, progress)
+              : activate(split, split.attempt(), progress);
+    };
   }
 
   private CompletableFuture<?> activate(Split split, long attempt, Progress progress) {

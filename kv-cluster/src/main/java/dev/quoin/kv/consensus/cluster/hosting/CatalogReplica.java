@@ -66,7 +66,7 @@ public final class CatalogReplica implements GroupStateMachine, AutoCloseable {
       CatalogView view,
       LeadershipListener leadership) {
     CatalogReplica replica = new CatalogReplica(parts, self, originalMembers, view, leadership);
-    var unused =
+    var _ =
         replica
             .member
             .consensus()

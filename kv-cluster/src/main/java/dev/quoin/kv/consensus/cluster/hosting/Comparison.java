@@ -74,7 +74,7 @@ final class Comparison {
     if (replicas.size() < 2) {
       verdict.complete(new Verdict(Kind.INCOMPLETE, "group " + group + " has no second replica"));
     } else {
-      var unused =
+      var _ =
           provenances()
               .thenAccept(known -> {
                 atStart = known;
@@ -89,7 +89,7 @@ final class Comparison {
   }
 
   private void step(Position from) {
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(from)
             .thenCompose(digests::fetch)
             .thenCompose(first ->
@@ -150,7 +150,7 @@ final class Comparison {
   }
 
   private void finish() {
-    var unused = provenances().thenCompose(this::decide).thenAccept(verdict::complete);
+    var _ = provenances().thenCompose(this::decide).thenAccept(verdict::complete);
   }
 
   private CompletableFuture<Verdict> decide(Map<String, Provenance> known) {

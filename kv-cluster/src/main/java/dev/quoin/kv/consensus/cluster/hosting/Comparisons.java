@@ -110,7 +110,7 @@ public final class Comparisons {
     if (position < shards.size()) {
       long group = shards.get(position);
       scheduler.execute(() -> {
-        var unused =
+        var _ =
             compare(group, Duration.ZERO, this::addBytes)
                 .thenAccept(verdict -> {
                   addVerdict(group, verdict);

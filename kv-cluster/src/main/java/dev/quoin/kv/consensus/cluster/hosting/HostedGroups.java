@@ -326,7 +326,7 @@ public final class HostedGroups implements AutoCloseable {
   private void open(GroupSpec spec) {
     GroupReplica replica = GroupReplica.open(spec, parts, leaderships.apply(spec.number()));
     replicas.put(spec.number(), replica);
-    var unused =
+    var _ =
         replica
             .start()
             .whenComplete((started, failure) -> {

@@ -423,7 +423,7 @@ public final class PeerNodes implements AutoCloseable {
   private void sendHeartbeat(Peer peer, long now) {
     Bytes heartbeat = ownHeartbeat();
     long deadlineNanos = now + TIMEOUT.toNanos();
-    var unused =
+    var _ =
         calls
             .call(peer.name, Kind.HEARTBEAT, heartbeat, deadlineNanos)
             .thenAccept(answer -> onResponse(peer, NodeHeartbeat.decode(answer), now));

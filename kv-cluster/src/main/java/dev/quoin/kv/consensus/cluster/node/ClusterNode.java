@@ -611,6 +611,6 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public void whenClosed(Runnable task) {
-    var unused = closed.thenRun(task);
+    var _ = closed.thenRun(task);
   }
 }

@@ -101,7 +101,7 @@ final class Registration {
                 identity.disk(),
                 Feature.LATEST_LEVEL,
                 endpoints(state.nodes().get(identity.node())));
-    var unused =
+    var _ =
         catalog
             .change(register, now + TIMEOUT.toNanos())
             .whenComplete((accepted, failure) ->

@@ -36,7 +36,7 @@ final class DeferredScan implements RequestService.Pages {
       known.next(caller);
       return;
     }
-    var unused =
+    var _ =
         found
             .thenAccept(exists -> first(exists, caller))
             .exceptionally(failure -> {

@@ -77,7 +77,7 @@ final class GatherLimit {
 
   private void start(
       Supplier<CompletableFuture<List<Answer>>> read, CompletableFuture<List<Answer>> result) {
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(read)
             .thenCompose(Supplier::get)
             .whenComplete((answers, failure) -> {

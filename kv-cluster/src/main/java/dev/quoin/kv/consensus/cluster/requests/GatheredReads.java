@@ -67,7 +67,7 @@ final class GatheredReads {
     for (int i = 0; i < parts.size(); i++) {
       int position = i;
       ReadMeter meter = meters.get(i);
-      var unused =
+      var _ =
           parts.get(i).whenComplete((answer, why) -> reads.arrived(position, meter, answer, why));
     }
     return reads.result;

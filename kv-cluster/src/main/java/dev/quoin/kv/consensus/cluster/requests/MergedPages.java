@@ -91,7 +91,7 @@ final class MergedPages implements RequestService.Pages {
     }
     pages--;
     Cutovers cutovers = shards.cutovers();
-    var unused =
+    var _ =
         cutovers
             .across(
                 cutovers.isOutdated(routing) ? routing.withMap(shards.map()) : routing,

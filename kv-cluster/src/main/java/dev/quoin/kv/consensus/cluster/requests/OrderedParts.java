@@ -77,7 +77,7 @@ record OrderedParts(
   }
 
   void start() {
-    var unused =
+    var _ =
         run(0, parts.size())
             .whenComplete((done, failure) -> use.end())
             .exceptionally(failure -> {

@@ -176,7 +176,7 @@ final class RangeDeletions {
             return CompletableFuture.failedFuture(why);
           }
           CompletableFuture<Boolean> paused = new CompletableFuture<>();
-          var unused = scheduler.schedule(() -> paused.complete(true), RETRY_PAUSE);
+          var _ = scheduler.schedule(() -> paused.complete(true), RETRY_PAUSE);
           return paused.thenCompose(over -> retried(routing, retries - 1, attempt));
         });
   }

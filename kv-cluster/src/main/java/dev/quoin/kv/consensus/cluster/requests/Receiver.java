@@ -18,7 +18,7 @@ interface Receiver {
 
   /** Continues once a step has succeeded. Reports a failure of the step or of {@code next}. */
   default <T> void after(CompletableFuture<T> step, Consumer<T> next) {
-    var unused =
+    var _ =
         step.whenComplete((result, failure) -> {
           if (failure != null) {
             fail(Futures.unwrap(failure));

@@ -52,7 +52,7 @@ final class ReroutedScan implements RequestService.Pages {
         caller.fail(failure);
         return;
       }
-      var unused =
+      var _ =
           restart
               .apply(failure)
               .thenAccept(restarted -> {

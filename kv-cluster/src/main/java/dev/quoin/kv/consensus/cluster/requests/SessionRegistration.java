@@ -57,7 +57,7 @@ final class SessionRegistration {
         scheduler.schedule(
             () ->
                 parts.forEach(part -> {
-                  var unused = part.thenRun(() -> ended.complete(null));
+                  var _ = part.thenRun(() -> ended.complete(null));
                 }),
             MAX_WAIT);
     return ended.handle((all, failed) -> {

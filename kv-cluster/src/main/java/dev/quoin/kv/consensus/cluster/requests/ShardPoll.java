@@ -83,7 +83,7 @@ final class ShardPoll {
       poll = CompletableFuture.failedFuture(e);
     }
     inFlight.set(shard, poll);
-    var unused =
+    var _ =
         poll.whenComplete((part, failure) -> {
           if (failure == null) {
             answered(shard, part);

@@ -79,7 +79,7 @@ final class UnknownKeyspaces {
     if (earlier != null) {
       return earlier;
     }
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(name)
             .thenCompose(it -> createKeyspace(routing, it))
             .whenComplete((found, failure) -> {

@@ -87,13 +87,13 @@ final class CatalogBarrier {
     Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - platform.clock().nanos()));
     Scheduler.Cancellable timer =
         platform.scheduler().schedule(() -> passed.completeExceptionally(timedOut()), left);
-    var unused = passed.whenComplete((done, failure) -> timer.cancel());
+    var _ = passed.whenComplete((done, failure) -> timer.cancel());
     awaitRound(passed);
     return passed;
   }
 
   private void awaitRound(CompletableFuture<Void> passed) {
-    var unused =
+    var _ =
         nextRound()
             .whenComplete((done, failure) -> {
               if (failure == null) {
@@ -118,7 +118,7 @@ final class CatalogBarrier {
       next = created;
       earlier = inFlight;
     }
-    var unused = earlier.whenComplete((done, failure) -> begin(created));
+    var _ = earlier.whenComplete((done, failure) -> begin(created));
     return created;
   }
 
@@ -128,7 +128,7 @@ final class CatalogBarrier {
       next = null;
     }
     long deadlineNanos = platform.clock().nanos() + ROUND_TIMEOUT.toNanos();
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(view.state().featureLevel())
             .thenCompose(
                 level -> catalog.change(new CatalogCommand.RaiseFeatureLevel(level), deadlineNanos))

@@ -181,14 +181,14 @@ public final class CatalogClient {
             return CompletableFuture.completedFuture(null);
           }
           CompletableFuture<Void> paused = new CompletableFuture<>();
-          var unused = platform.scheduler().schedule(() -> paused.complete(null), POLL_INTERVAL);
+          var _ = platform.scheduler().schedule(() -> paused.complete(null), POLL_INTERVAL);
           return paused.thenCompose(over -> awaitKnown(node, epoch, deadlineNanos));
         });
   }
 
   /** Updates the local view, in the background, with another node's catalog state. */
   public void fetch(String node) {
-    var unused = read(node, platform.clock().nanos() + TIMEOUT.toNanos());
+    var _ = read(node, platform.clock().nanos() + TIMEOUT.toNanos());
   }
 
   private CompletableFuture<CatalogState> read(String node, long deadlineNanos) {

@@ -192,7 +192,7 @@ public final class RetryQueue implements AutoCloseable {
       }
       startedNanos = clock.nanos();
       try {
-        var unused = task.sender().send(waitedNanos, earlier).whenComplete(this::onComplete);
+        var _ = task.sender().send(waitedNanos, earlier).whenComplete(this::onComplete);
       } catch (KvException e) {
         onComplete(null, e);
       }

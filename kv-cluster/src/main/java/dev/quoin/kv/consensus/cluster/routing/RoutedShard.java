@@ -273,7 +273,7 @@ public final class RoutedShard implements Shard {
     long end = Math.min(deadlineNanos, context.retries.deadlineAfter(KEEP_PREVIOUS_TIMEOUT));
     GroupReplica local = context.groups.get(group);
     if (local != null) {
-      var unused = local.replica().changes(query.begin());
+      var _ = local.replica().changes(query.begin());
     }
     return CompletableFuture.allOf(
         replicas.get().stream()

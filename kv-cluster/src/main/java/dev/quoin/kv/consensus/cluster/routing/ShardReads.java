@@ -51,7 +51,7 @@ public record ShardReads(RoutedShard.Context context, LongFunction<Shard> shards
 
   private void send(String node, List<Remote> reads, Consistency consistency, long deadlineNanos) {
     List<ShardQuery> queries = reads.stream().map(Remote::query).toList();
-    var unused =
+    var _ =
         context
             .others()
             .read(node, queries, consistency, context.retries().attemptDeadline(deadlineNanos))

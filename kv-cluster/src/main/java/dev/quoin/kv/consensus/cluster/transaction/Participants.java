@@ -57,7 +57,7 @@ final class Participants {
       return;
     }
     for (Resolved next = resolved.poll(); next != null; next = resolved.poll()) {
-      var unused = cleanUp(next.decider(), new Command.Forget(next.id()));
+      var _ = cleanUp(next.decider(), new Command.Forget(next.id()));
     }
   }
 }

@@ -110,7 +110,7 @@ public final class SnapshotCoordinator {
 
   /** Ends or renews a group's part of a snapshot, without waiting. The message may be lost. */
   public void send(SnapshotQuery query, long group, String node) {
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(group)
             .thenCompose(it -> cluster.shard(it).readAt(node, query, cleanupDeadline()));
   }
@@ -260,7 +260,7 @@ public final class SnapshotCoordinator {
 
     private void unlock(long group) {
       Submission abort = Submission.of(new Command.Resolve(id.lock(), 0));
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(group)
               .thenCompose(it -> cluster.shard(it).submit(abort, cleanupDeadline()));
     }

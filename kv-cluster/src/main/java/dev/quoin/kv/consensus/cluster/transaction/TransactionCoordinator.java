@@ -89,7 +89,7 @@ public final class TransactionCoordinator {
       RoutingContext routing, Request.Transact request, long decider) {
     // An invalid key or value is rejected in either branch, as it is within one group.
     for (Request step : request.otherwise()) {
-      var unused = Operation.step(routing.keyspace(String.valueOf(step.keyspace())), step);
+      var _ = Operation.step(routing.keyspace(String.valueOf(step.keyspace())), step);
     }
     return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD, false, null).begin();
   }
@@ -444,23 +444,24 @@ public final class TransactionCoordinator {
 
     /** Finishes with a decision, or retries if the attempt was aborted. */
     private CompletableFuture<Answer> finishOrRetry(Result result) {
-      if (result instanceof Result.Decided decided) {
-        if (!decided.id().equals(id)) {
-          // The decision belongs to an earlier attempt of the same request, so abort this one.
-          abort();
-          return replay(decided);
+      return switch (result) {
+        case Result.Decided decided -> {
+          if (!decided.id().equals(id)) {
+            // The decision belongs to an earlier attempt of the same request, so abort this one.
+            abort();
+            yield replay(decided);
+          }
+          CompletableFuture<?> applied = commit(decided.time());
+          yield failedStep != null
+              ? replayOrFail(failedStep)
+              : applied.thenApply(all -> answer(decided.done()));
         }
-        CompletableFuture<?> applied = commit(decided.time());
-        return failedStep != null
-            ? replayOrFail(failedStep)
-            : applied.thenApply(all -> answer(decided.done()));
-      } else if (result instanceof Result.Aborted) {
-        return retry(failedCheck, locksFirst);
-      } else if (result instanceof Result.Refused refused) {
-        throw refused.toException();
-      }
-      throw new IllegalStateException(
-          "unexpected result from a transaction participant: " + result);
+        case Result.Aborted _ -> retry(failedCheck, locksFirst);
+        case Result.Refused refused -> throw refused.toException();
+        default ->
+            throw new IllegalStateException(
+                "unexpected result from a transaction participant: " + result);
+      };
     }
 
     private Answer answer(Result.Transacted done) {
@@ -518,7 +519,7 @@ public final class TransactionCoordinator {
     private void recoverOutcome() {
       stopCoordinating.run();
       if (!prepared.isEmpty()) {
-        var unused =
+        var _ =
             participants
                 .cleanUp(decider, new Command.Abort(id))
                 .thenAccept(applied ->
@@ -562,7 +563,7 @@ public final class TransactionCoordinator {
       prepared.clear();
       all.addAll(awaited);
       if (time != 0) {
-        var unused =
+        var _ =
             CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                 .thenRun(() -> participants.forget(decider, id));
       }

@@ -102,7 +102,7 @@ public final class UnresolvedTransactions {
 
   private void resolveOrphans(
       Map<Work, Long> deciders, CompletableFuture<List<TransactionId>> orphans) {
-    var unused =
+    var _ =
         orphans.thenAccept(ids ->
             deciders.forEach((lock, decider) -> {
               if (ids.contains(lock.id())) {
@@ -115,7 +115,7 @@ public final class UnresolvedTransactions {
     if (inFlight.size() >= MAX_IN_FLIGHT || !inFlight.add(work)) {
       return;
     }
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(work)
             .thenCompose(same -> task.get())
             .whenComplete((done, failure) -> {

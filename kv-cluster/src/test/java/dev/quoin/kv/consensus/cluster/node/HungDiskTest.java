@@ -138,7 +138,7 @@ class HungDiskTest {
         });
     for (int i = 0; i < 2; i++) {
       Command put = new PutOperation(1, Bytes.utf8("stuck"), Bytes.EMPTY, Condition.ALWAYS, 0);
-      var unused = node(frozen).shard(1).submit(Submission.of(put), TestCluster.deadline());
+      var _ = node(frozen).shard(1).submit(Submission.of(put), TestCluster.deadline());
       Awaits.until(() -> hungThreads.get() > 0);
     }
 
@@ -192,7 +192,7 @@ class HungDiskTest {
     Awaits.until(
         "a get to hang",
         () -> {
-          var unused = read("n2", 1, new Query.Get(1, Bytes.utf8("k")));
+          var _ = read("n2", 1, new Query.Get(1, Bytes.utf8("k")));
           return hungThreads.get() > 0;
         });
 

@@ -45,7 +45,7 @@ final class Writers {
   }
 
   private AtomicInteger requestsAt(Cluster node) {
-    return requests.computeIfAbsent(node, unused -> new AtomicInteger());
+    return requests.computeIfAbsent(node, _ -> new AtomicInteger());
   }
 
   private Cluster choose(long number) {
@@ -84,7 +84,7 @@ final class Writers {
     Cluster node = choose(number);
     Bytes key = Bytes.utf8("w" + number);
     Command put = new PutOperation(1, key, key, Condition.ALWAYS, 0);
-    var unused =
+    var _ =
         node.shard(number % shards + 1)
             .submit(Submission.of(put), TestCluster.deadline())
             .whenCompleteAsync((applied, failure) -> {

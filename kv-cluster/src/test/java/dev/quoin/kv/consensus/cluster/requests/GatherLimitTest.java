@@ -37,7 +37,7 @@ class GatherLimitTest {
   @Test
   void readMemoryLimiterAllowsMoreConcurrentReadsWhenResultsAreSmall() {
     for (int i = 0; i < 1_000; i++) {
-      var unused = read();
+      var _ = read();
     }
     assertThat(running).hasSize(1);
     for (int i = 0; i < 50; i++) {
@@ -64,9 +64,9 @@ class GatherLimitTest {
 
   @Test
   void readMemoryLimiterStillRunsOneReadAtATimeWhenSharedMemoryIsExhausted() {
-    var unused = new GatherLimit(() -> 1_000, reserved, 1_000).run(CompletableFuture::new);
+    var _ = new GatherLimit(() -> 1_000, reserved, 1_000).run(CompletableFuture::new);
     for (int i = 0; i < 50; i++) {
-      unused = read();
+      var _ = read();
     }
     while (!running.isEmpty()) {
       assertThat(running).hasSize(1);

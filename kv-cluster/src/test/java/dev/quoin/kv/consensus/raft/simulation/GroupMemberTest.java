@@ -133,7 +133,7 @@ class GroupMemberTest {
 
     Predicate<Packet> lost = between(A, B).or(between(A, C));
     group.network.drop(lost);
-    var unused = old.member.consensus().addVoter(D);
+    var _ = old.member.consensus().addVoter(D);
     group.await("the learner to receive its promotion", () -> at(D).role() != Role.LEARNER);
     group.kill(D);
     long common = group.replica(B).lastIndex();

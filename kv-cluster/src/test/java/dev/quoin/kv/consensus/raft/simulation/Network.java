@@ -103,7 +103,7 @@ final class Network {
   }
 
   private void transmit(Packet packet, Runnable onArrival) {
-    var unused =
+    var _ =
         time.schedule(
             () -> {
               if (!isDropped.test(packet)) {

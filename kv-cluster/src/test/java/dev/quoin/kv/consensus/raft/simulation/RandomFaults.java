@@ -148,7 +148,7 @@ final class RandomFaults {
   }
 
   private void after(long nanos, Runnable task) {
-    var unused = group.time.schedule(task, Duration.ofNanos(nanos));
+    var _ = group.time.schedule(task, Duration.ofNanos(nanos));
   }
 
   /** Ends all faults. */

@@ -121,7 +121,7 @@ final class RandomRun {
       // A rare burst fills whole requests.
       int count = random.nextInt(200) == 0 ? random.nextInt(2 * group.options.maxPerRequest()) : 1;
       for (int i = 0; i < count; i++) {
-        var unused = group.propose(leader);
+        var _ = group.propose(leader);
       }
     }
     if (random.nextInt(4) == 0) {
@@ -137,7 +137,7 @@ final class RandomRun {
 
   private void read(SimulatedReplica leader) {
     long committed = group.checks.commitIndex();
-    var unused =
+    var _ =
         leader
             .member
             .consensus()
@@ -150,7 +150,7 @@ final class RandomRun {
 
   private void readShared(SimulatedReplica replica) {
     long committed = group.checks.lastCommand();
-    var unused =
+    var _ =
         replica
             .reads
             .confirm()

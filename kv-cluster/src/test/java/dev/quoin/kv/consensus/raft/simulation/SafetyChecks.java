@@ -72,7 +72,7 @@ final class SafetyChecks {
       committed.add(new Committed(term, replica.machine.hash(), replica.member.term()));
       lastCommand = replica.log.entry(index).kind() == RaftCodec.COMMAND ? index : lastCommand;
       // Read the entry now, because a snapshot may replace it before the turn ends.
-      var unused = votersAt(replica.log, index);
+      var _ = votersAt(replica.log, index);
     }
     checkCommitted(replica, index, term);
   }

@@ -65,7 +65,7 @@ class ScriptedFaultsTest {
     compact(first);
     // The entry after B's snapshot conflicts with the next leader's log.
     network.isolate(B);
-    var unused = group.propose(first);
+    var _ = group.propose(first);
     group.run(MOMENT);
     group.kill(B);
     network.heal();
@@ -135,7 +135,7 @@ class ScriptedFaultsTest {
     group.awaitCaughtUp();
     compact(first, C);
     SimulatedReplica follower = group.start(C);
-    var unused = intercept(packet -> packet.message() instanceof InstallSnapshotResponse);
+    var _ = intercept(packet -> packet.message() instanceof InstallSnapshotResponse);
     group.kill(A);
 
     group.commit(1);
@@ -198,7 +198,7 @@ class ScriptedFaultsTest {
     SimulatedReplica deposed = group.elect(A);
     network.isolate(A);
     for (int i = 0; i < 30; i++) {
-      var unused = group.propose(deposed);
+      var _ = group.propose(deposed);
     }
     SimulatedReplica leader = group.elect(B);
     group.commit(10);
@@ -235,7 +235,7 @@ class ScriptedFaultsTest {
                 || (packet.from().equals(C) && packet.message() instanceof PreVoteRequest)
                 || (packet.to().equals(C) && packet.message() instanceof AppendEntriesRequest);
     network.drop(lost);
-    var unused = promoter.member.consensus().addVoter(D);
+    var _ = promoter.member.consensus().addVoter(D);
     group.await("D to receive an entry of B", () -> learner.lastIndex() > common);
     int overwritingTerm = learner.state().term();
     network.drop(lost.or(packet -> packet.message() instanceof VoteResponse));
@@ -303,7 +303,7 @@ class ScriptedFaultsTest {
   void replicaHaltsWhenItsStoreRejectsAnEntry() {
     SimulatedReplica leader = group.elect(A);
 
-    var unused = leader.raft.node().replicate("not an Operation");
+    var _ = leader.raft.node().replicate("not an Operation");
 
     assertThatThrownBy(() -> group.run(MOMENT)).hasMessageContaining("MicroRaft logged");
     assertThat(leader.raft.loop().haltedBy()).hasMessageContaining("the Raft node failed");
@@ -314,7 +314,7 @@ class ScriptedFaultsTest {
     SimulatedReplica leader = group.elect(A);
     addVoter(D);
     // The transfer waits for this entry, and looks at its target again after a heartbeat period.
-    var unused = group.propose(leader);
+    var _ = group.propose(leader);
     CompletableFuture<Void> transfer = leader.member.consensus().transferLeadership(B);
     group.onLeader("the removal of B", current -> current.member.consensus().remove(B));
 

@@ -63,7 +63,7 @@ final class SimulatedGroup implements AutoCloseable {
 
   /** Connects a replica to the network, and leaves it to the caller to start it. */
   SimulatedReplica open(NodeId id) {
-    MemoryDisk disk = disks.computeIfAbsent(id, unused -> new MemoryDisk());
+    MemoryDisk disk = disks.computeIfAbsent(id, _ -> new MemoryDisk());
     SimulatedReplica replica = new SimulatedReplica(this, id, disk);
     running.put(id, replica);
     return replica;
@@ -174,7 +174,7 @@ final class SimulatedGroup implements AutoCloseable {
   }
 
   void run(Duration duration) {
-    var unused = runUntil(duration, () -> false);
+    var _ = runUntil(duration, () -> false);
   }
 
   private boolean runUntil(Duration timeout, BooleanSupplier condition) {

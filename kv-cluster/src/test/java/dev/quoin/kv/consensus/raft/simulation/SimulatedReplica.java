@@ -137,7 +137,7 @@ final class SimulatedReplica {
 
   /** Starts the Raft node. As on a real node, messages can arrive before that. */
   void start() {
-    var unused =
+    var _ =
         raft.start()
             .whenComplete((done, failure) -> {
               if (failure != null) {
@@ -181,7 +181,7 @@ final class SimulatedReplica {
 
   private void startSync(Runnable task) {
     Runnable sync = disk.beginSync(task);
-    var unused =
+    var _ =
         group.time.schedule(
             () -> {
               if (isRunning) {

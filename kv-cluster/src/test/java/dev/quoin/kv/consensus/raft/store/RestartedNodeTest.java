@@ -60,7 +60,7 @@ class RestartedNodeTest {
               .setStateMachine(this)
               .setStore(new GroupStore(new StoredGroup(log), new PayloadBudget(() -> 1 << 20)))
               .build();
-      var unused = node.start();
+      var _ = node.start();
       turn();
     }
 

@@ -182,7 +182,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   /** Takes a snapshot at the current commit index. Must run as a separate task on the loop. */
   void snapshotNow(RaftNode node) {
     runInline = true;
-    var unused = node.takeSnapshot();
+    var _ = node.takeSnapshot();
     runInline = false;
   }
 

@@ -192,7 +192,7 @@ final class SyncGate {
 
   /** Throws if a write to the log has failed. */
   void checkWrites() {
-    var unused = barrier.written();
+    var _ = barrier.written();
   }
 
   boolean hasRoom(long bytes) {

@@ -44,41 +44,49 @@ final class MessageCodec {
 
   /** Writes a message, limiting an AppendEntries request to its first {@code entries} entries. */
   static void encode(BinaryWriter out, RaftMessage message, int entries) {
-    if (message instanceof AppendEntriesRequest append) {
-      begin(out, APPEND, append).number(append.getPreviousLogIndex());
-      out.number(append.getPreviousLogTerm()).number(append.getCommitIndex());
-      out.number(append.getQuerySequenceNumber()).number(append.getFlowControlSequenceNumber());
-      out.number(entries);
-      append.getLogEntries().subList(0, entries).forEach(entry -> RaftCodec.logEntry(out, entry));
-    } else if (message instanceof AppendEntriesSuccessResponse appended) {
-      begin(out, APPEND_SUCCESS, appended).number(appended.getLastLogIndex());
-      out.number(appended.getQuerySequenceNumber()).number(appended.getFlowControlSequenceNumber());
-    } else if (message instanceof AppendEntriesFailureResponse rejected) {
-      begin(out, APPEND_FAILURE, rejected).number(rejected.getExpectedNextIndex());
-      out.number(rejected.getQuerySequenceNumber()).number(rejected.getFlowControlSequenceNumber());
-      out.number(retryFrom(rejected));
-    } else if (message instanceof InstallSnapshotRequest install) {
-      SnapshotCodec.encode(begin(out, INSTALL, install), install);
-    } else if (message instanceof InstallSnapshotResponse installing) {
-      begin(out, INSTALL_RESPONSE, installing).number(installing.getSnapshotIndex());
-      out.number(installing.getRequestedSnapshotChunkIndex());
-      out.number(installing.getQuerySequenceNumber());
-      out.number(installing.getFlowControlSequenceNumber());
-    } else if (message instanceof PreVoteRequest vote) {
-      begin(out, PRE_VOTE, vote).number(vote.getLastLogTerm()).number(vote.getLastLogIndex());
-    } else if (message instanceof PreVoteResponse voted) {
-      begin(out, PRE_VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
-    } else if (message instanceof VoteRequest vote) {
-      begin(out, VOTE, vote).number(vote.getLastLogTerm()).number(vote.getLastLogIndex());
-      out.flag(vote.isSticky());
-    } else if (message instanceof VoteResponse voted) {
-      begin(out, VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
-    } else if (message instanceof TriggerLeaderElectionRequest lead) {
-      begin(out, TRIGGER_ELECTION, lead);
-      out.number(lead.getLastLogTerm()).number(lead.getLastLogIndex());
-    } else {
-      throw new IllegalArgumentException(
-          "message type: " + message.getClass().getName() + " (expected: a MicroRaft message)");
+    switch (message) {
+      case AppendEntriesRequest append -> {
+        begin(out, APPEND, append).number(append.getPreviousLogIndex());
+        out.number(append.getPreviousLogTerm()).number(append.getCommitIndex());
+        out.number(append.getQuerySequenceNumber()).number(append.getFlowControlSequenceNumber());
+        out.number(entries);
+        append.getLogEntries().subList(0, entries).forEach(entry -> RaftCodec.logEntry(out, entry));
+      }
+      case AppendEntriesSuccessResponse appended -> {
+        begin(out, APPEND_SUCCESS, appended).number(appended.getLastLogIndex());
+        out.number(appended.getQuerySequenceNumber())
+            .number(appended.getFlowControlSequenceNumber());
+      }
+      case AppendEntriesFailureResponse rejected -> {
+        begin(out, APPEND_FAILURE, rejected).number(rejected.getExpectedNextIndex());
+        out.number(rejected.getQuerySequenceNumber())
+            .number(rejected.getFlowControlSequenceNumber());
+        out.number(retryFrom(rejected));
+      }
+      case InstallSnapshotRequest install ->
+          SnapshotCodec.encode(begin(out, INSTALL, install), install);
+      case InstallSnapshotResponse installing -> {
+        begin(out, INSTALL_RESPONSE, installing).number(installing.getSnapshotIndex());
+        out.number(installing.getRequestedSnapshotChunkIndex());
+        out.number(installing.getQuerySequenceNumber());
+        out.number(installing.getFlowControlSequenceNumber());
+      }
+      case PreVoteRequest vote ->
+          begin(out, PRE_VOTE, vote).number(vote.getLastLogTerm()).number(vote.getLastLogIndex());
+      case PreVoteResponse voted ->
+          begin(out, PRE_VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
+      case VoteRequest vote -> {
+        begin(out, VOTE, vote).number(vote.getLastLogTerm()).number(vote.getLastLogIndex());
+        out.flag(vote.isSticky());
+      }
+      case VoteResponse voted -> begin(out, VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
+      case TriggerLeaderElectionRequest lead -> {
+        begin(out, TRIGGER_ELECTION, lead);
+        out.number(lead.getLastLogTerm()).number(lead.getLastLogIndex());
+      }
+      default ->
+          throw new IllegalArgumentException(
+              "message type: " + message.getClass().getName() + " (expected: a MicroRaft message)");
     }
   }
 

@@ -20,7 +20,7 @@ class LogCutTest {
 
   private void commit(int entries) {
     for (int i = 0; i < entries; i++) {
-      var unused = node.propose("word");
+      var _ = node.propose("word");
       node.run();
       for (AppendEntriesRequest request : node.take(AppendEntriesRequest.class)) {
         long flow = request.getFlowControlSequenceNumber();
@@ -137,7 +137,7 @@ class LogCutTest {
         node.run();
       }
     }
-    var unused = node.group.node().takeSnapshot();
+    var _ = node.group.node().takeSnapshot();
     node.run();
     NodeState state = new NodeState(node.group.node());
     assertThat(state.contains(8)).isFalse();

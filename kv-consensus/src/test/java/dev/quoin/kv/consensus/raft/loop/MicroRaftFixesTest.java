@@ -39,7 +39,7 @@ class MicroRaftFixesTest {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.elect(B);
     for (int i = 2; i <= 5; i++) {
-      var unused = node.propose("old" + i);
+      var _ = node.propose("old" + i);
     }
     node.run();
     node.receive(append(B, 2, 1, 1, 0, entry(2, 2)));

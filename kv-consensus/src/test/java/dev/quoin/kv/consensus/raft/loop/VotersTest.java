@@ -112,7 +112,7 @@ class VotersTest {
     node.elect(B);
     respond(node, Set.of(B, C), 5);
     if (learner) {
-      var unused = node.group.node().changeMembership(LEARNER, MembershipChangeMode.ADD_LEARNER, 0);
+      var _ = node.group.node().changeMembership(LEARNER, MembershipChangeMode.ADD_LEARNER, 0);
       respond(node, Set.of(B, C, LEARNER), 5);
     }
     respond(node, Set.of(B, LEARNER), 30);

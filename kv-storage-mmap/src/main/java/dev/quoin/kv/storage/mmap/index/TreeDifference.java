@@ -40,6 +40,7 @@ final class TreeDifference {
   }
 
   /** Two different leaves may still share their heads. */
+  @SuppressWarnings("ReferenceEquality") // An unchanged leaf is shared.
   private static long sharedByLeaves(List<Node> olds, List<Node> news) {
     IdentityHashMap<long[], Node> byHeads = new IdentityHashMap<>(news.size());
     news.forEach(leaf -> byHeads.put(((Leaf) leaf).heads, leaf));

@@ -167,6 +167,7 @@ public final class OpenViews {
     }
 
     /** Rejects further reads. Returns true on the first call only. */
+    @SuppressWarnings("ReferenceEquality") // The origin stands for this view.
     public boolean end() {
       boolean first = !ended.getAndSet(true);
       if (first) {

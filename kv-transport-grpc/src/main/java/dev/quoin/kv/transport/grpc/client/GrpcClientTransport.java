@@ -88,7 +88,7 @@ public final class GrpcClientTransport implements ClientTransport {
     HelloStream hello = new HelloStream(link, credentials, helloStreams::remove);
     helloStreams.add(hello);
     try {
-      var unused =
+      var _ =
           loop.schedule(
               () -> hello.fail(connectTimedOut(endpoint, timeout)),
               timeout.toNanos(),

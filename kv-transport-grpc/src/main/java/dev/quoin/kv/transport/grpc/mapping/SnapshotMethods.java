@@ -100,14 +100,11 @@ final class SnapshotMethods {
 
   private static ReadSnapshotResponse result(Response response) {
     ReadSnapshotResponse.Builder sent = ReadSnapshotResponse.newBuilder();
-    if (response instanceof Response.Entries) {
-      sent.setGetAll(Responses.getAll(response));
-    } else if (response instanceof Response.Lifetime) {
-      sent.setGetExpiry(Updates.getExpiry(response));
-    } else if (response instanceof Response.Page) {
-      sent.setScan(Responses.scan(response, true));
-    } else {
-      sent.setCount(Responses.count(response));
+    switch (response) {
+      case Response.Entries _ -> sent.setGetAll(Responses.getAll(response));
+      case Response.Lifetime _ -> sent.setGetExpiry(Updates.getExpiry(response));
+      case Response.Page _ -> sent.setScan(Responses.scan(response, true));
+      default -> sent.setCount(Responses.count(response));
     }
     return sent.build();
   }

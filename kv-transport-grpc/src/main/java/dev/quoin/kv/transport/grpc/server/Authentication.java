@@ -42,7 +42,7 @@ final class Authentication {
       onSuccess.accept(handler.identifyCertificate(presented, address(call)));
       return;
     }
-    var unused =
+    var _ =
         handler
             .identify(credentials, address(call))
             .whenComplete((identity, failure) -> {

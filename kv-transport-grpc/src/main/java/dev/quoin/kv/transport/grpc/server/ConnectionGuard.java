@@ -192,6 +192,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
   }
 
   /** Closes the connection if the pending data makes no progress within the write stall timeout. */
+  @SuppressWarnings("ReferenceEquality") // The same message is still being written.
   private void watchSocket(ChannelHandlerContext flushing) {
     ChannelOutboundBuffer pending = flushing.channel().unsafe().outboundBuffer();
     Object first = pending == null ? null : pending.current();

@@ -283,7 +283,7 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
         stream,
         new KvException(
             why.code(), Outcomes.ifUnknown(!calls.isEmpty()), String.valueOf(why.getMessage())));
-    var unused =
+    var _ =
         connection
             .loop()
             .schedule(this::disconnectUnlessEnded, ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);

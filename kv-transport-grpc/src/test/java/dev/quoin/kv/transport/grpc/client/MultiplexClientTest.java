@@ -178,9 +178,9 @@ final class MultiplexClientTest {
   @Test
   void smallRequestsUseTheStreamAndLargeOnesTheirOwnRpc() throws Exception {
     Connection connection = connect();
-    var unused = Calls.start(connection, put(Multiplex.MAX_MESSAGE_BYTES));
+    var _ = Calls.start(connection, put(Multiplex.MAX_MESSAGE_BYTES));
     assertThat(next(unaryPuts).getSerializedSize()).isGreaterThan(Multiplex.MAX_MESSAGE_BYTES);
-    unused = Calls.start(connection, put(200_000));
+    var _ = Calls.start(connection, put(200_000));
     readNextStream();
     assertThat(next(messages).getPartsList())
         .extracting(CallPart::getMethod)
@@ -191,7 +191,7 @@ final class MultiplexClientTest {
   @Test
   void aNodeThatDoesNotAnnounceTheStreamGetsUnaryCalls() throws Exception {
     announced = false;
-    var unused = Calls.start(connect(), put(1));
+    var _ = Calls.start(connect(), put(1));
     next(unaryPuts);
     assertThat(streams).isEmpty();
   }
@@ -202,7 +202,7 @@ final class MultiplexClientTest {
     CompletableFuture<Response> first = Calls.start(connection, put(1));
     next(streams).close(Status.UNIMPLEMENTED, new Metadata());
     assertFails(first, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
-    var unused = Calls.start(connection, put(1));
+    var _ = Calls.start(connection, put(1));
     next(unaryPuts);
     assertThat(streams).isEmpty();
   }
@@ -210,7 +210,7 @@ final class MultiplexClientTest {
   @Test
   void waitingCallsShareAMessageAndThoseThatEndFirstAreNeverSent() throws Exception {
     Connection connection = connect();
-    var unused = Calls.start(connection, FULL_MESSAGE);
+    var _ = Calls.start(connection, FULL_MESSAGE);
     Awaits.until("the stream is open", () -> !streams.isEmpty());
     CompletableFuture<Response> cancelled = new CompletableFuture<>();
     CompletableFuture<Response> late = new CompletableFuture<>();
@@ -234,7 +234,7 @@ final class MultiplexClientTest {
   void callsBeyondTheLimitWaitUntilOneEnds() throws Exception {
     Connection connection = connect();
     for (int i = 0; i < MultiplexStream.MAX_CALLS; i++) {
-      var unused = Calls.start(connection, PING);
+      var _ = Calls.start(connection, PING);
     }
     ServerCall<CallParts, CallParts> stream = readNextStream();
     int received = 0;
@@ -243,7 +243,7 @@ final class MultiplexClientTest {
     }
     CompletableFuture<Response> late = new CompletableFuture<>();
     start(connection, Duration.ofMillis(100), put(1), late);
-    var unused = Calls.start(connection, PING);
+    var _ = Calls.start(connection, PING);
     assertFails(late, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     reply(stream, CallPart.newBuilder().setId(1));
     assertThat(next(messages).getPartsList())

@@ -99,7 +99,7 @@ final class WaitingWritesTest {
         ClientTransport client = client(isUnary)) {
       Connection connection = client.connect(listener.endpoint(), Duration.ofSeconds(30)).get();
       for (int i = 0; i < FITTING; i++) {
-        var unused = Calls.start(connection, GET_AND_DELETE);
+        var _ = Calls.start(connection, GET_AND_DELETE);
       }
       Awaits.until("the room is taken", () -> arrivals.size() == FITTING);
 

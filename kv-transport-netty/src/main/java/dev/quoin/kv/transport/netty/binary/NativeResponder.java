@@ -349,7 +349,10 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   }
 
   /** Adds flow-control credit and sends the responses that were waiting for it. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop grants credit.
+  @SuppressWarnings({
+    "NonAtomicVolatileUpdate", // Only the event loop grants credit.
+    "ReferenceEquality" // The end is a marker.
+  })
   void grant(long responses) {
     granted = Math.min(Long.MAX_VALUE / 2, granted + responses);
     while (withheld != null && !withheld.isEmpty() && !delivered) {

@@ -58,8 +58,7 @@ public final class HelloHandler extends ByteToMessageDecoder {
       welcome(ctx, hello);
       return;
     }
-    var unused =
-        found.whenComplete((identity, failure) -> onLoop(ctx, () -> end(ctx, hello, failure)));
+    var _ = found.whenComplete((identity, failure) -> onLoop(ctx, () -> end(ctx, hello, failure)));
   }
 
   private static void onLoop(ChannelHandlerContext ctx, Runnable task) {

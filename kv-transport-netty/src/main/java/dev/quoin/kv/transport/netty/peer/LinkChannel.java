@@ -42,7 +42,7 @@ final class LinkChannel extends NioSocketChannel {
       frame.accept(unsent.clear());
       isDrained = tryWriteUnsent();
       if (!isDrained) {
-        var unused = writeAndFlush(Unpooled.EMPTY_BUFFER);
+        var _ = writeAndFlush(Unpooled.EMPTY_BUFFER);
       }
     } finally {
       lock.unlock();

@@ -22,35 +22,26 @@ final class CannedNode implements RequestHandler {
   }
 
   private static Response answer(Request request) {
-    if (request instanceof Request.Get) {
-      return new Response.Found(ENTRY);
-    } else if (request instanceof Request.GetAll) {
-      return new Response.Entries(List.of(ENTRY));
-    } else if (request instanceof Request.Put || request instanceof Request.Batch) {
-      return new Response.Written(VERSION);
-    } else if (request instanceof Request.Update) {
-      return new Response.Updated(VERSION, 1);
-    } else if (request instanceof Request.GetExpiry) {
-      return new Response.Lifetime(true, 1);
-    } else if (request instanceof Request.Delete || request instanceof Request.Count) {
-      return new Response.Counted(1);
-    } else if (request instanceof Request.DeleteRange) {
-      return new Response.Removed(1, false);
-    } else if (request instanceof Request.Scan) {
-      return new Response.Page(List.of(ENTRY), false);
-    } else if (request instanceof Request.Many many) {
-      return new Response.Many(many.requests().stream().map(CannedNode::answer).toList());
-    } else if (request instanceof Request.Transact transact) {
-      return new Response.Transacted(
-          Response.Transacted.SUCCEEDED,
-          transact.then().stream()
-              .map(part -> part instanceof Request.Put ? Response.Done.INSTANCE : answer(part))
-              .toList());
-    } else if (request instanceof Request.Describe) {
-      return new Response.Described(Map.of("engine", "none"));
-    } else if (request instanceof Request.ListKeyspaces) {
-      return new Response.Names(List.of("default"));
-    }
-    return Response.Done.INSTANCE;
+    return switch (request) {
+      case Request.Get _ -> new Response.Found(ENTRY);
+      case Request.GetAll _ -> new Response.Entries(List.of(ENTRY));
+      case Request.Put _, Request.Batch _ -> new Response.Written(VERSION);
+      case Request.Update _ -> new Response.Updated(VERSION, 1);
+      case Request.GetExpiry _ -> new Response.Lifetime(true, 1);
+      case Request.Delete _, Request.Count _ -> new Response.Counted(1);
+      case Request.DeleteRange _ -> new Response.Removed(1, false);
+      case Request.Scan _ -> new Response.Page(List.of(ENTRY), false);
+      case Request.Many many ->
+          new Response.Many(many.requests().stream().map(CannedNode::answer).toList());
+      case Request.Transact transact ->
+          new Response.Transacted(
+              Response.Transacted.SUCCEEDED,
+              transact.then().stream()
+                  .map(part -> part instanceof Request.Put ? Response.Done.INSTANCE : answer(part))
+                  .toList());
+      case Request.Describe _ -> new Response.Described(Map.of("engine", "none"));
+      case Request.ListKeyspaces _ -> new Response.Names(List.of("default"));
+      default -> Response.Done.INSTANCE;
+    };
   }
 }

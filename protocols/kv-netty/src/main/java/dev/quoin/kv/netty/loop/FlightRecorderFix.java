@@ -19,7 +19,7 @@ final class FlightRecorderFix {
     if (mayUnload && System.getProperties().putIfAbsent(PROPERTY, "false") == null) {
       try {
         // Netty reads the property once, when this class is initialized.
-        var unused = PlatformDependent.javaVersion();
+        var _ = PlatformDependent.javaVersion();
       } finally {
         System.clearProperty(PROPERTY);
       }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The identity of a connection's client. Unless a method says otherwise, use it on the event loop.
  */
+@SuppressWarnings("ReferenceEquality") // Each login has its own identity object.
 public final class ConnectionLogin {
   private final Channel channel;
   private final RequestHandler handler;

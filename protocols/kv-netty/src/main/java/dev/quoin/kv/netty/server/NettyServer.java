@@ -106,7 +106,7 @@ public final class NettyServer {
   void accept(Channel channel, ListenerLoop listenerLoop, ListenerContext shared) {
     boolean counted = listenerLoop.tryCount();
     if (!counted && listenerLoop.hasTooManyRejections()) {
-      var unused = channel.close();
+      var _ = channel.close();
       return;
     }
     ConnectionContext context = new ConnectionContext(channel, shared, listenerLoop.arrivals());

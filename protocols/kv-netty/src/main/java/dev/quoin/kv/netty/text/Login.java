@@ -34,7 +34,7 @@ public record Login(
 
   @Override
   public void dispatch(RequestHandler node, RequestContext until, Responder responder) {
-    var unused =
+    var _ =
         context
             .login()
             .identify(credentials)

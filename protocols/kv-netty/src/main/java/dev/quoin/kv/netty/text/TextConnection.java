@@ -467,7 +467,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     CompletableFuture<?> synced = replies.hold();
     if (synced != null && !awaitsSync) {
       awaitsSync = true;
-      var unused = synced.whenCompleteAsync((done, failure) -> afterSync(ctx), ctx.executor());
+      var _ = synced.whenCompleteAsync((done, failure) -> afterSync(ctx), ctx.executor());
     }
   }
 

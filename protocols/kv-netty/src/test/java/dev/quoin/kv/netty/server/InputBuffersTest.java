@@ -57,7 +57,7 @@ class InputBuffersTest {
           send(channel, sent, Math.min(commandBytes - 1, sent + READ_BYTES));
         }
       }
-      var unused = ByteBuffer.allocateDirect(8 << 20);
+      var _ = ByteBuffer.allocateDirect(8 << 20);
       channels.forEach(channel -> send(channel, commandBytes - 1, commandBytes));
       System.out.println("intact: " + intact);
     }

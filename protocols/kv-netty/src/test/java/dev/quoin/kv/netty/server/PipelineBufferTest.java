@@ -105,7 +105,7 @@ final class PipelineBufferTest {
   @Test
   void repliesThatReplaceCommandsCountLikeThem() {
     Client importer = new Client();
-    var unused = importer.channel.write(Unpooled.wrappedBuffer(new byte[50 * MIB]));
+    var _ = importer.channel.write(Unpooled.wrappedBuffer(new byte[50 * MIB]));
     importer.context.memory().trackPipelinedReplies(50 * MIB);
 
     assertThat(memory.isLow()).isFalse();

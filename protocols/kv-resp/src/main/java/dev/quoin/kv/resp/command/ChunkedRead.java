@@ -111,6 +111,6 @@ record ChunkedRead(
     return snapshot == null
         ? null
         : RespCall.exclusive(
-            new Request.CloseSnapshot(snapshot), Response.class, (closed, unused) -> null);
+            new Request.CloseSnapshot(snapshot), Response.class, (closed, _) -> null);
   }
 }

@@ -155,7 +155,7 @@ final class InfoCommand {
 
     @Override
     public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
-      var unused =
+      var _ =
           session
               .counts
               .latest(begun, session.connection)

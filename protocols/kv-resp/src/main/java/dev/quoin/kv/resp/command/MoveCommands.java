@@ -132,7 +132,7 @@ final class MoveCommands {
                     () ->
                         SetCommands.conditionalPut(
                             move.target(), move.to(), entry.value(), condition.expires(expiry)),
-                    (done, unused) ->
+                    (done, _) ->
                         switch (done.failedCheck()) {
                           case Response.Transacted.SUCCEEDED -> ONE;
                           case SOURCE_CHECK -> copy(move, condition);
@@ -205,7 +205,7 @@ final class MoveCommands {
           return RespCall.transact(
               new Request.Transact(checks(move, entry, condition), writes, List.of()),
               () -> writeThenRemove(move, entry, condition.expires(expiry), reply),
-              (done, unused) ->
+              (done, _) ->
                   switch (done.failedCheck()) {
                     case Response.Transacted.SUCCEEDED -> reply;
                     case SOURCE_CHECK -> rename(move, condition, absent, reply);

@@ -162,7 +162,7 @@ final class TransactionCommands {
       transaction.end();
       return (Step.Reply) RespWriter::ok;
     }
-    transaction.add(new QueuedCommand(List.of(), (unused, out) -> RespWriter.ok(out)), arguments);
+    transaction.add(new QueuedCommand(List.of(), (_, out) -> RespWriter.ok(out)), arguments);
     return (Step.Reply) out -> RespWriter.status(out, "QUEUED");
   }
 }

@@ -85,7 +85,7 @@ public final class Subscriptions {
   /** Attaches subscriptions to a watch, and registers the watch if it is new. */
   void listen(KeyspaceWatch watch, List<Subscription> listeners) {
     List<KeyspaceWatch> keyspaceWatches =
-        watches.computeIfAbsent(watch.keyspace(), unused -> new ArrayList<>());
+        watches.computeIfAbsent(watch.keyspace(), _ -> new ArrayList<>());
     if (!keyspaceWatches.contains(watch)) {
       keyspaceWatches.add(watch);
     }

@@ -29,24 +29,24 @@ record KeyState(@Nullable Bytes value, long expiresAtMillis) {
 
   /** Returns the state after a part. */
   KeyState after(Request part, long nowMillis) {
-    if (part instanceof Request.Put put) {
-      return written(put.value(), put.options().expiry(), nowMillis);
-    } else if (part instanceof Request.Update update
-        && update.edit() instanceof Edit.Expire expire) {
-      return value != null && holds(expire, nowMillis)
-          ? written(value, expire.expiry(), nowMillis)
-          : this;
-    } else if (part instanceof Request.Update update
-        && update.edit() instanceof Edit.Increment increment) {
-      try {
-        long sum = increment.addTo(update.key(), value);
-        return new KeyState(Bytes.utf8(Long.toString(sum)), expiresAtMillis);
-      } catch (KvException e) {
-        // The node fails the whole transaction in the same way, and reports it.
-        return this;
+    return switch (part) {
+      case Request.Put put -> written(put.value(), put.options().expiry(), nowMillis);
+      case Request.Update update when update.edit() instanceof Edit.Expire expire ->
+          value != null && holds(expire, nowMillis)
+              ? written(value, expire.expiry(), nowMillis)
+              : this;
+      case Request.Update update when update.edit() instanceof Edit.Increment increment -> {
+        try {
+          long sum = increment.addTo(update.key(), value);
+          yield new KeyState(Bytes.utf8(Long.toString(sum)), expiresAtMillis);
+        } catch (KvException e) {
+          // The node fails the whole transaction in the same way, and reports it.
+          yield this;
+        }
       }
-    }
-    return part instanceof Request.Delete ? ABSENT : this;
+      case Request.Delete _ -> ABSENT;
+      default -> this;
+    };
   }
 
   private boolean holds(Edit.Expire edit, long nowMillis) {

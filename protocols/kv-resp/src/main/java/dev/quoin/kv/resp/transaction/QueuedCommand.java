@@ -193,10 +193,7 @@ public record QueuedCommand(
       Edit edit = rewrite.edit();
       return edit == null
           ? new QueuedCommand(
-              List.of(),
-              (unused, out) -> rewrite.onResponse(Response.Done.INSTANCE, out),
-              rewrite,
-              null)
+              List.of(), (_, out) -> rewrite.onResponse(Response.Done.INSTANCE, out), rewrite, null)
           : new QueuedCommand(
               List.of(new Request.Update(String.valueOf(request.keyspace()), key(request), edit)),
               (responses, out) ->

@@ -37,7 +37,7 @@ final class WatchedNode implements RequestHandler {
     } else {
       Poll poll = new Poll(watch, responder);
       polls.add(poll);
-      var unused =
+      var _ =
           store
               .watch(watch)
               .thenAccept(changes -> {

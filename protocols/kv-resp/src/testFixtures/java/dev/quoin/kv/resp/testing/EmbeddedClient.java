@@ -55,7 +55,7 @@ public final class EmbeddedClient implements AutoCloseable {
               @Override
               public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
                 uncaught = cause;
-                var unused = ctx.close();
+                var _ = ctx.close();
               }
             });
   }

@@ -70,7 +70,7 @@ public interface Contender extends AutoCloseable {
    */
   default void getAll(List<Object> keys, ValueSink sink) {
     for (Object key : keys) {
-      var unused = get(key, sink);
+      var _ = get(key, sink);
     }
   }
 

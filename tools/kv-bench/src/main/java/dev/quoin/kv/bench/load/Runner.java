@@ -119,7 +119,7 @@ public final class Runner {
       running.runFor(warmupSeconds);
       double serverCpu = target.cpuNanos();
       double clientCpu = CpuTime.processNanos();
-      var unused = running.drainLatencies();
+      var _ = running.drainLatencies();
       long start = System.nanoTime();
       running.runFor(seconds);
       Histogram latencies = running.drainLatencies();

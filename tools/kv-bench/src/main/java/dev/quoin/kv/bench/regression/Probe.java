@@ -139,7 +139,7 @@ final class Probe {
             case SCAN ->
                 async.scan(scan()).thenAccept(page -> check(page.entries().stream().findFirst()));
           };
-      var unused =
+      var _ =
           call.whenComplete((response, failure) -> {
             failed.compareAndSet(null, failure);
             idle.release();

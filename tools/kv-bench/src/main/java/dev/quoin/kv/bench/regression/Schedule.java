@@ -38,7 +38,7 @@ record Schedule(List<String> flags, int forks, int runs, double seconds, double 
           if (forks == 1) {
             all.put(load, rates);
           } else {
-            all.computeIfAbsent(load, unused -> new Rates()).add(rates.released(), rates.current());
+            all.computeIfAbsent(load, _ -> new Rates()).add(rates.released(), rates.current());
           }
         }
       }

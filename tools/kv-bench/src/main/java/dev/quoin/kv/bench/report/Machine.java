@@ -57,7 +57,7 @@ public final class Machine {
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     // Each call reports the load since the one before.
     DoubleSupplier others = () -> system.getCpuLoad() - system.getProcessCpuLoad();
-    var unused = others.getAsDouble();
+    var _ = others.getAsDouble();
     Thread.sleep(500);
     return others.getAsDouble() > 0.25;
   }

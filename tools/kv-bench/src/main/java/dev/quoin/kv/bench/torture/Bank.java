@@ -74,7 +74,7 @@ final class Bank {
               }
             },
             name);
-    thread.setUncaughtExceptionHandler((unused, failure) -> recordViolation(failure.toString()));
+    thread.setUncaughtExceptionHandler((_, failure) -> recordViolation(failure.toString()));
     thread.start();
     threads.add(thread);
   }

@@ -86,7 +86,7 @@ final class Round {
 
   private void start(RandomTransactions client) {
     Thread thread = new Thread(client, "transactions");
-    thread.setUncaughtExceptionHandler((unused, failure) -> defects.add(failure));
+    thread.setUncaughtExceptionHandler((_, failure) -> defects.add(failure));
     thread.start();
     threads.add(thread);
   }

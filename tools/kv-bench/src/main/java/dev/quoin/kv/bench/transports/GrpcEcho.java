@@ -89,7 +89,7 @@ final class GrpcEcho implements Connector {
 
   @Override
   public void close() {
-    var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   private record EchoConnection(ManagedChannel channel) implements LoadConnection {

@@ -88,7 +88,7 @@ record OverloadRun(TransportsCommand options, Runner runner, Clock clock) {
       for (int i = 0; i < options.referenceConnections(); i++) {
         connections.add(Runner.await(connector.open(target.endpoint()), "connecting"));
       }
-      long unused = server.heapPeakBytes();
+      var _ = server.heapPeakBytes();
       long serverCpu = server.cpuNanos();
       long clientCpu = CpuTime.processNanos();
       long start = clock.nanos();

@@ -39,7 +39,7 @@ final class TextConnection extends ByteToMessageDecoder implements LoadConnectio
     ctx.executor()
         .execute(() -> {
           batches = current;
-          var unused = current.start();
+          var _ = current.start();
           if (!ctx.channel().isActive()) {
             current.fail("the connection was closed");
           }
@@ -54,7 +54,7 @@ final class TextConnection extends ByteToMessageDecoder implements LoadConnectio
       int key = load.nextKey();
       format.write(out, load.operation(), payload.key(key), payload.value(key));
     }
-    var unused = ctx.writeAndFlush(out, ctx.voidPromise());
+    var _ = ctx.writeAndFlush(out, ctx.voidPromise());
   }
 
   @Override
@@ -86,14 +86,14 @@ final class TextConnection extends ByteToMessageDecoder implements LoadConnectio
     if (batches != null) {
       batches.fail(cause.toString());
     }
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 
   @Override
   public void close() {
     ChannelHandlerContext ctx = context;
     if (ctx != null) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
   }
 }

@@ -31,7 +31,7 @@ final class TextConnector implements Connector {
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .handler(connection)
             .connect(endpoint.host(), endpoint.port());
-    var unused =
+    var _ =
         connecting.addListener(end -> {
           if (end.isSuccess()) {
             connected.complete(connection);

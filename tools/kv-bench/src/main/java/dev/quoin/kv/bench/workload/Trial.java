@@ -276,8 +276,7 @@ public final class Trial {
     requirePersistence();
     long start = System.nanoTime();
     try (Contender store = open(files(), plan.durability())) {
-      var unused =
-          store.get(store.key(data.key(data.entries() / 2)), (array, offset, length) -> {});
+      var _ = store.get(store.key(data.key(data.entries() / 2)), (array, offset, length) -> {});
       double seconds = (System.nanoTime() - start) / 1e9;
       verify(store, versions);
       emit(

@@ -74,7 +74,7 @@ class FullHeapTest {
   @AfterEach
   void stop() throws IOException {
     try (LocalCluster nodes = cluster;
-        KvClient unused = client) {
+        var _ = client) {
       nodes.checkRunning();
     }
   }

@@ -126,7 +126,7 @@ class FaultyEnginesTest {
         public Cursor scan(Table table, ScanRange range) {
           Cursor cursor = super.scan(table, range);
           if (has("skips-in-scans") && isData(table)) {
-            var unused = cursor.next();
+            var _ = cursor.next();
           }
           return cursor;
         }

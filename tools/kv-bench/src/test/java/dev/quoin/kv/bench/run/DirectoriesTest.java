@@ -18,7 +18,7 @@ class DirectoriesTest {
   @EnabledOnOs(OS.LINUX)
   void diskSpaceExcludesHolesAndPreallocation(@TempDir Path directory) throws Exception {
     Path log = Files.write(directory.resolve("a log"), new byte[8_192]);
-    var unused =
+    var _ =
         ChildProcess.output("fallocate", List.of("fallocate", "-n", "-l", "4M", log.toString()));
     try (RandomAccessFile sparse =
         new RandomAccessFile(directory.resolve("sparse").toFile(), "rw")) {

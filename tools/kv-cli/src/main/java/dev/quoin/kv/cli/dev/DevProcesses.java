@@ -112,7 +112,7 @@ final class DevProcesses implements AutoCloseable {
   private void stop() {
     stopping = true;
     processes.forEach(DevProcesses::askToStop);
-    var unused = await();
+    var _ = await();
   }
 
   private static void askToStop(Process process) {
@@ -136,7 +136,7 @@ final class DevProcesses implements AutoCloseable {
       stop();
     } catch (IllegalStateException e) {
       // The JVM is already shutting down, and the hook is stopping the nodes.
-      var unused = await();
+      var _ = await();
     }
   }
 }

@@ -69,7 +69,7 @@ final class LimitingHandler extends Handler {
   }
 
   private void beginWindow(String kind, Repeats repeats) {
-    var unused = scheduler.schedule(() -> endWindow(kind, repeats), WINDOW);
+    var _ = scheduler.schedule(() -> endWindow(kind, repeats), WINDOW);
   }
 
   private synchronized void endWindow(String kind, Repeats repeats) {

@@ -268,6 +268,7 @@ public final class DumpCommand extends KeyCommand {
     return new DumpReader(plain, needsExpiries ? withExpiries : null, range);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Standard output is a single stream.
   private long copy(DumpReader dumped, OutputStream out, RecordFormat chosen, Progress progress)
       throws IOException {
     RecordWriter writer = new RecordWriter(out, chosen, recordFormat != null);

@@ -75,7 +75,7 @@ public final class RunningNode {
       listening.accept(node);
       terminal.out().flush();
       CompletableFuture<KvException> failure = node.deviceFailure();
-      var unused = failure.thenRun(stopRequested::countDown);
+      var _ = failure.thenRun(stopRequested::countDown);
       stopRequested.await();
       boolean failedBefore = failure.isDone();
       LOG.log(

@@ -153,7 +153,7 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
           ProcessHandle.of(parent)
               .<CompletableFuture<?>>map(ProcessHandle::onExit)
               .orElseGet(() -> CompletableFuture.completedFuture(null));
-      var unused = end.thenRunAsync(() -> System.exit(0));
+      var _ = end.thenRunAsync(() -> System.exit(0));
       if (!ProcessHandle.current().supportsNormalTermination()) {
         Thread reader = new Thread(ServerCommand::exitOnInput, "kv-parent");
         reader.setDaemon(true);

@@ -101,7 +101,7 @@ final class LayoutCommandsTest {
 
   @Test
   void entriesStayReadableAfterSplittingTheShardsOfAPoolAndCompacting() throws Exception {
-    try (LocalNodes unused = start(1, Map.of())) {
+    try (LocalNodes _ = start(1, Map.of())) {
       succeed("put a 1");
       splitDefaultPool();
       succeed("compact --node n1");
@@ -111,7 +111,7 @@ final class LayoutCommandsTest {
 
   @Test
   void statusAndSplitNameTheKeyspacesThatCannotSpread() throws Exception {
-    try (LocalNodes unused = start(3, Map.of())) {
+    try (LocalNodes _ = start(3, Map.of())) {
       assertThat(succeed("status")).doesNotContain("cannot spread");
       succeed("put a 1 --keyspace users");
       assertThat(succeed("status")).contains("keyspace users cannot spread");
@@ -178,7 +178,7 @@ final class LayoutCommandsTest {
 
       // A port that accepts connections but never responds is what a partition looks like.
       Endpoint silent = map.nodes().get(stopped.get(1)).endpoints().get("peer");
-      try (ServerSocket unused =
+      try (ServerSocket _ =
           new ServerSocket(silent.port(), 50, InetAddress.getByName(silent.host()))) {
         Awaits.until("one to be silent", () -> !isStoppedForAnyNode(nodes, stopped));
         refuseRecoveryWithoutConfirmation(nodes, lost.get(0), stopped);
@@ -332,7 +332,7 @@ final class LayoutCommandsTest {
 
   @Test
   void onlyTheKeyspaceOfLocksIsRoutedByTagByDefault() throws Exception {
-    try (LocalNodes unused = start(1, Map.of())) {
+    try (LocalNodes _ = start(1, Map.of())) {
       succeed("keyspace create locks");
       succeed("keyspace create carts");
       assertThat(succeed("keyspace list"))

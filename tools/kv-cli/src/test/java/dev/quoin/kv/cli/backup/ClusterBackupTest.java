@@ -363,8 +363,7 @@ final class ClusterBackupTest {
       Instant intact = Instant.now();
       nodes.client.admin().dropKeyspace("books");
       nodes.client.admin().dropKeyspace("shop");
-      try (Workers unused =
-          shop.task("report", after -> after.plusSeconds(3_600)).start(job -> {})) {
+      try (Workers _ = shop.task("report", after -> after.plusSeconds(3_600)).start(job -> {})) {
         Awaits.until(() -> nodes.client.keyspaces().contains("shop"));
       }
       nodes.awaitAfter("backup_archived_until", Instant.now());

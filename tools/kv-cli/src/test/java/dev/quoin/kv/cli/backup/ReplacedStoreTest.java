@@ -85,12 +85,12 @@ class ReplacedStoreTest {
     try (KvClient client = connect(transport)) {
       Keyspace orders = client.keyspace("orders");
       Watch open;
-      try (Node unused = start(first, true)) {
+      try (Node _ = start(first, true)) {
         fill(orders, 60, "old");
         open = orders.watch(KeyRange.all());
       }
       try (open;
-          Node unused = start(second, true);
+          var _ = start(second, true);
           KvClient other = connect(transport)) {
         fill(other.keyspace("orders"), 3, "new");
         assertThat(orders.get(utf8("key0"), SEQUENTIAL).orElseThrow().value())
@@ -130,7 +130,7 @@ class ReplacedStoreTest {
   @Test
   void tokenOfAStandaloneNodeFailsOnAnotherStoreThatLacksItsKeyspace() {
     WatchOptions saved;
-    try (Node unused = start("first", false);
+    try (Node _ = start("first", false);
         KvClient client = connect("netty")) {
       fill(client.keyspace("orders"), 1, "old");
       try (Watch watch = client.keyspace("orders").watch(KeyRange.all())) {
@@ -138,7 +138,7 @@ class ReplacedStoreTest {
       }
     }
     for (boolean inCluster : new boolean[] {false, true}) {
-      try (Node unused = start("second-" + inCluster, inCluster);
+      try (Node _ = start("second-" + inCluster, inCluster);
           KvClient client = connect("netty")) {
         client.keyspace("other").put(utf8("a"), utf8("b"));
         assertHistoryGone(() -> client.keyspace("orders").watch(KeyRange.all(), saved));

@@ -318,7 +318,7 @@ final class DecodedSizeTest {
               .mapToObj(i -> grpc.start(method, compression, request))
               .toList();
       // One more round trip gives the requests time to arrive.
-      var unused = grpc.call(method, compression, request);
+      var _ = grpc.call(method, compression, request);
       started.forEach(RawGrpc.Call::end);
       return started.stream().map(RawGrpc.Call::awaitStatus).toList();
     }

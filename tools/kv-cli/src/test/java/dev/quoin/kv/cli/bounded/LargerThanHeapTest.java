@@ -107,7 +107,7 @@ class LargerThanHeapTest {
             .build()) {
       RangeCalls.await("the node to start", () -> output(log).contains("(web)") || !node.isAlive());
       // Otherwise the client would retry until its long timeout.
-      var unused = node.onExit().thenRun(client::close);
+      var _ = node.onExit().thenRun(client::close);
       exercise(client, shape, port);
     } finally {
       assertThat(node.isAlive()).as("the node runs:%n%s", output(log)).isTrue();

@@ -45,7 +45,7 @@ final class QueueCommandTest {
         mails.addIfAbsent("j" + i, payloads.get(i));
       }
       long jobs = mails.counts().waiting();
-      try (Workers unused =
+      try (Workers _ =
           mails.start(
               8,
               job -> {

@@ -51,7 +51,7 @@ final class RecordStoreAccessTest {
       shop.table("orders", Long.class, Codec.utf8(), text).put(1L, "a");
       WorkQueue<String> mails = shop.queue("mails", Codec.utf8());
       mails.addIfAbsent("j", "ann");
-      try (Workers unused =
+      try (Workers _ =
           mails.start(
               1,
               job -> {

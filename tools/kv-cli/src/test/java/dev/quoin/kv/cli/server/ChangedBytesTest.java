@@ -89,7 +89,7 @@ final class ChangedBytesTest {
       assertThat(node.isAlive())
           .as("the node runs; it has logged:%n%s", Files.readString(err))
           .isTrue();
-      var unused = random.nextBoolean() ? node.kill() : node.stop();
+      var _ = random.nextBoolean() ? node.kill() : node.stop();
     }
     if (changesAByte && !whileRunning) {
       changeAByte();

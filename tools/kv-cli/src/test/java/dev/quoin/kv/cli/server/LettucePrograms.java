@@ -65,7 +65,7 @@ final class LettucePrograms implements AutoCloseable {
     for (int i = 0; i < 400; i++) {
       RedisFuture<String> page = commands.get("page");
       Duration work = Duration.ofMillis(i == 10 ? 3_000 : 3);
-      var unused = page.thenRun(() -> LockSupport.parkNanos(work.toNanos()));
+      var _ = page.thenRun(() -> LockSupport.parkNanos(work.toNanos()));
       calls.add(page);
       calls.add(commands.incr("views"));
     }
@@ -108,7 +108,7 @@ final class LettucePrograms implements AutoCloseable {
         CompletableFuture<?> page = commands.get("page").toCompletableFuture();
         CompletableFuture<?> view =
             commands.incr("views").toCompletableFuture().thenRun(succeeded::incrementAndGet);
-        var unused =
+        var _ =
             CompletableFuture.allOf(page, view).whenComplete((done, failure) -> window.release());
         if (calls == 2 * MAX_IN_FLIGHT) {
           new Thread(restart).start();

@@ -100,7 +100,7 @@ final class RedisPipelinesTest {
       AtomicInteger disconnected = new AtomicInteger();
       for (int i = 0; i < 50; i++) {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        var unused =
+        var _ =
             CompletableFuture.runAsync(
                     () -> sendUntilDisconnected(socket), task -> new Thread(task).start())
                 .thenRun(disconnected::incrementAndGet);

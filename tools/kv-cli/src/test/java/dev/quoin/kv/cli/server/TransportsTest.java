@@ -125,7 +125,7 @@ class TransportsTest {
 
       way.towardsCaller().hold();
       for (int i = 0; i < CALLS; i++) {
-        var unused = keyspace.withTimeout(Duration.ofMillis(50)).async().get(utf8("a"));
+        var _ = keyspace.withTimeout(Duration.ofMillis(50)).async().get(utf8("a"));
       }
       awaitBreaker(client, BreakerState.OPEN);
       way.towardsCaller().resume();

@@ -261,7 +261,7 @@ final class DropDrill {
 
     private void call(Request request, boolean mustSucceed, Consumer<Response> check) {
       pending++;
-      var unused =
+      var _ =
           send(victim, request)
               .whenComplete((response, failure) -> {
                 pending--;

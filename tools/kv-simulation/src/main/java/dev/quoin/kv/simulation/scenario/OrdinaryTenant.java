@@ -171,7 +171,7 @@ public final class OrdinaryTenant {
           @Override
           public void execute(Runnable task) {
             long untilNextTurn = period.toNanos() - nanos() % period.toNanos();
-            var unused = cluster.world().time().schedule(task, Duration.ofNanos(untilNextTurn));
+            var _ = cluster.world().time().schedule(task, Duration.ofNanos(untilNextTurn));
           }
 
           @Override

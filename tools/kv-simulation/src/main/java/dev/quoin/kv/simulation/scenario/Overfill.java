@@ -161,7 +161,7 @@ final class Overfill {
     if (random.nextBoolean()) {
       int shards = Objects.requireNonNull(cluster.catalog().pools().get(POOL)).groups().size();
       // The cluster may refuse the split, finish it or cancel it.
-      var unused =
+      var _ =
           cluster.call(
               new Request.Administer(Request.Action.SPLIT_POOL, POOL, shards),
               UnaryOperator.identity());
@@ -267,7 +267,7 @@ final class Overfill {
     } catch (KvException e) {
       failure = e;
     }
-    var unused = checkedUse();
+    var _ = checkedUse();
     return failure;
   }
 

@@ -325,7 +325,7 @@ final class RepairDrill {
     isWriting = writes;
     if (writes) {
       Bytes key = utf8("new-" + calls++);
-      var unused =
+      var _ =
           keyspace
               .async()
               .put(key, key)

@@ -79,7 +79,7 @@ final class ShardOutage {
       Bytes key = pick(KEYS);
       call(key, healthy.contains(key));
       // A scan needs every shard, so it fails on whichever node it is sent to.
-      var unused = keyspace.withTimeout(SHORT_TIMEOUT).scan(Scan.all().limit(1));
+      var _ = keyspace.withTimeout(SHORT_TIMEOUT).scan(Scan.all().limit(1));
       calls += 2;
       cluster.run(INTERVAL);
       checkBreakers(victims);
@@ -111,7 +111,7 @@ final class ShardOutage {
     boolean isWrite = random.nextBoolean();
     CompletableFuture<?> call = isWrite ? keyspace.put(key, key) : keyspace.get(key);
     pendingHealthyCalls += isHealthy ? 1 : 0;
-    var unused =
+    var _ =
         call.whenComplete((result, failure) -> {
           pendingHealthyCalls -= isHealthy ? 1 : 0;
           if (failure != null && isHealthy) {

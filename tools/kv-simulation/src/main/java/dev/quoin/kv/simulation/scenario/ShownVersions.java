@@ -42,7 +42,7 @@ final class ShownVersions implements CallObserver {
   }
 
   static void check(OrdinaryTenant tenant, World world, Kv kv) {
-    var unused =
+    var _ =
         ((RemoteKeyspace) kv.keyspace(OrdinaryTenant.KEYSPACE))
             .observe(new ShownVersions(tenant, world, kv));
   }
@@ -64,7 +64,7 @@ final class ShownVersions implements CallObserver {
   private void readAfter(Request request, Shown shown) {
     // The versions of a keyspace that takes the name say nothing about those of the dropped one.
     long since = tenant.nanos() - SimulatedKv.TIMEOUT.toNanos();
-    var unused =
+    var _ =
         kv.keyspace(OrdinaryTenant.KEYSPACE)
             .async()
             .get(shown.key, SEQUENTIAL)

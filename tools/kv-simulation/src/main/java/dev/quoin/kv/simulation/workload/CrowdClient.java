@@ -117,7 +117,7 @@ final class CrowdClient extends ClientLoop {
     }
 
     private <T> void then(CompletableFuture<T> call, Consumer<T> check) {
-      var unused =
+      var _ =
           call.thenAccept(check)
               .whenComplete((checked, failure) -> {
                 if (failure == null || isExpected(Futures.unwrap(failure))) {

@@ -71,7 +71,7 @@ public final class DirectClients {
     Cluster process = Objects.requireNonNull(node.cluster());
     if (!loggedIn.contains(process)) {
       // With users, a node on an empty disk accepts no login until it has read the accounts.
-      var unused =
+      var _ =
           node.call(new Request.ListReplicas(), TIMEOUT, UnaryOperator.identity())
               .thenRun(() -> loggedIn.add(process));
     } else if (random.nextBoolean()) {
@@ -104,7 +104,7 @@ public final class DirectClients {
     Cluster process = node.cluster();
     calls++;
     inFlight++;
-    var unused =
+    var _ =
         node.call(request, TIMEOUT, UnaryOperator.identity())
             .whenComplete((response, failure) -> {
               inFlight--;

@@ -143,7 +143,7 @@ public final class EventualClient {
       boolean isStamped,
       Supplier<CompletableFuture<?>> call) {
     long began = world.time().nanos();
-    var unused =
+    var _ =
         call.get()
             .whenComplete((done, failure) -> {
               Throwable cause = failure == null ? null : Futures.unwrap(failure);

@@ -221,7 +221,7 @@ public final class EventualPool implements Workload {
                 .thenAccept(
                     version -> latest.merge(key, version, (a, b) -> a.compareTo(b) > 0 ? a : b));
       }
-      var unused =
+      var _ =
           call.whenComplete((done, failure) -> {
             Throwable cause = failure == null ? null : Futures.unwrap(failure);
             if (cause != null

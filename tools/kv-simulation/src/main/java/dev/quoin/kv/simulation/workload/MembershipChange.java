@@ -149,7 +149,7 @@ public enum MembershipChange {
             cluster.after(PAUSE.toMillis(), () -> change(cluster, command, then));
           }
         };
-    var unused =
+    var _ =
         asked
             .change(command, TIMEOUT)
             .whenComplete((done, failure) -> {

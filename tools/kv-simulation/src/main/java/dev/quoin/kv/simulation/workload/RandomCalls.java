@@ -138,7 +138,7 @@ public final class RandomCalls {
 
   private void scheduleNext() {
     int longest = isStrong ? MAX_STRONG_PAUSE_NANOS : MAX_PAUSE_NANOS;
-    var unused = around.scheduler().schedule(this::next, Duration.ofNanos(random.nextInt(longest)));
+    var _ = around.scheduler().schedule(this::next, Duration.ofNanos(random.nextInt(longest)));
   }
 
   private void learn(Bytes key, @Nullable Version version) {
@@ -153,7 +153,7 @@ public final class RandomCalls {
         !isStrong
             ? consistency
             : consistency == Consistency.LINEARIZABLE ? Consistency.QUORUM : Consistency.LOCAL;
-    var unused =
+    var _ =
         keyspace
             .get(key, ReadOptions.of(asked))
             .whenComplete((found, failure) -> {
@@ -201,7 +201,7 @@ public final class RandomCalls {
   private <T> void write(
       Bytes key, Supplier<CompletableFuture<T>> write, BiFunction<Fate, @Nullable T, Call> call) {
     long began = around.ticks().getAsLong();
-    var unused =
+    var _ =
         write
             .get()
             .whenComplete((value, failure) -> {

@@ -113,7 +113,7 @@ public final class RandomFaults {
             task.run();
           }
         };
-    var unused = world.time().schedule(unlessOver, Duration.ofMillis(millis));
+    var _ = world.time().schedule(unlessOver, Duration.ofMillis(millis));
   }
 
   private <T> T pick(List<T> from) {

@@ -105,7 +105,7 @@ public final class RangeDeleter implements Workload {
         random.nextBoolean()
             ? client.count(range)
             : client.getAll(keys(number)).thenApply(found -> (long) found.size());
-    var unused =
+    var _ =
         read.whenComplete((count, failure) -> {
           if (failure == null && count != size(number)) {
             wrongCount("a read", number, count);
@@ -116,7 +116,7 @@ public final class RangeDeleter implements Workload {
 
   private void delete(AsyncKeyspace client, int number, KeyRange range) {
     CatalogState before = cluster.catalog();
-    var unused =
+    var _ =
         client
             .deleteRange(range)
             .whenComplete((count, failure) -> {

@@ -56,7 +56,7 @@ final class RenewingClient extends ClientLoop {
         PutOptions unchanged =
             found == null ? PutOptions.ifAbsent() : PutOptions.ifVersion(found.version());
         Expiry soon = Expiry.after(Duration.ofMillis(random.nextInt(1, 4 << random.nextInt(5))));
-        var unused = keyspace.put(key, utf8(id + "-" + i), unchanged.expires(soon));
+        var _ = keyspace.put(key, utf8(id + "-" + i), unchanged.expires(soon));
       }
     }
   }

@@ -53,7 +53,7 @@ public final class Replayer implements Workload {
     long acknowledged = Math.max(0, last - WINDOW);
     Request put =
         new Request.Put(Kv.DEFAULT_KEYSPACE, key(sequence), key(sequence), PutOptions.ALWAYS);
-    var unused =
+    var _ =
         cluster
             .call(put, context -> context.withSession(SESSION, sequence, acknowledged))
             .whenComplete((response, failure) -> {

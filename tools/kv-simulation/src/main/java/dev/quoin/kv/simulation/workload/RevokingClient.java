@@ -80,7 +80,7 @@ public final class RevokingClient extends ClientLoop {
     void next() {
       long began = cluster.world().time().nanos();
       Request read = new Request.Scan(Identity.ACCOUNTS, Scan.all().limit(1), 1);
-      var unused =
+      var _ =
           SimulatedLogins.refusal(node, user)
               .thenAcceptBoth(
                   node.call(read, PROBE_TIMEOUT, UnaryOperator.identity())

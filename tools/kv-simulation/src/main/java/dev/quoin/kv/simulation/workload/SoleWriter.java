@@ -58,7 +58,7 @@ final class SoleWriter {
     String value = ++calls % 2 == 0 && random.nextBoolean() ? ABSENT : "v" + calls;
     CompletableFuture<?> call =
         value.equals(ABSENT) ? remove(key) : keyspace.put(key, Bytes.utf8(value));
-    var unused =
+    var _ =
         call.whenComplete((done, failure) -> {
           Set<String> values = possible.computeIfAbsent(key, it -> new TreeSet<>(Set.of(ABSENT)));
           if (failure == null) {

@@ -60,7 +60,7 @@ public final class Splitter {
       cluster.after(PAUSE_MILLIS, this::next);
       return;
     }
-    var unused =
+    var _ =
         send(Request.Action.SPLIT_POOL, shards)
             .whenComplete((done, failure) -> {
               if (failure == null) {
@@ -79,7 +79,7 @@ public final class Splitter {
       cluster.after(
           random.nextInt(SPLIT_MILLIS),
           () -> {
-            var unused = send(Request.Action.CANCEL_SPLIT, 0);
+            var _ = send(Request.Action.CANCEL_SPLIT, 0);
           });
     }
   }

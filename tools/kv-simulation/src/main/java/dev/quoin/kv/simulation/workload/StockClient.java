@@ -104,7 +104,7 @@ final class StockClient extends ClientLoop implements TransactionalStore {
     long began = ++team.ticks;
     Fate fate = Fate.DONE;
     try {
-      var unused =
+      var _ =
           transactions.run(
               tx -> team.moves.put(name, counters.stream().map(each -> move(tx, each)).toList()));
     } catch (KvException e) {

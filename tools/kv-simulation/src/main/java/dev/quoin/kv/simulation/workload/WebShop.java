@@ -173,7 +173,7 @@ public final class WebShop implements Workload {
   private void track(CompletableFuture<?> call) {
     calls++;
     inFlight++;
-    var unused = call.whenComplete((result, failure) -> inFlight--);
+    var _ = call.whenComplete((result, failure) -> inFlight--);
   }
 
   @Override

@@ -70,7 +70,7 @@ class EventualCleanupTest {
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < 100; i++) {
       Bytes key = utf8(round + "/" + i);
-      var unused = live ? batch.put(key, ANY) : batch.delete(key);
+      var _ = live ? batch.put(key, ANY) : batch.delete(key);
     }
     keyspace.batch(batch.build());
   }

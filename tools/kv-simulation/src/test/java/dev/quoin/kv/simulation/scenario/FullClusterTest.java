@@ -327,7 +327,7 @@ class FullClusterTest {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 20);
       cluster.nodes().forEach(name -> cluster.node(name).slowSyncs(200_000_000));
-      var unused =
+      var _ =
           cluster.call(
               new Request.Administer(Request.Action.SPLIT_POOL, POOL, 2), context -> context);
       cluster.until("the split to start", () -> cluster.catalog().lineage().hasPending());

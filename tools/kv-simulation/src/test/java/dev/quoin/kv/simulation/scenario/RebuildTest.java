@@ -164,7 +164,7 @@ class RebuildTest {
 
   private void write() {
     if (writes) {
-      var unused =
+      var _ =
           keyspace
               .async()
               .put(utf8("busy"), utf8("1"))

@@ -104,8 +104,7 @@ class ApiSearchTest {
           }
         };
     ApiSearch search =
-        new ApiSearch(
-            EnumSet.of(Capability.UPDATES), unused -> new EmbeddedStack(forgetful, directory));
+        new ApiSearch(EnumSet.of(Capability.UPDATES), _ -> new EmbeddedStack(forgetful, directory));
 
     // Two steps show that reopening loses data.
     assertThatThrownBy(() -> search.run(1, 10))

@@ -97,7 +97,7 @@ final class PowerLossProgram {
   /** Delays each sync, so that a kill usually finds writes that wait for one. */
   private static StorageEngine onSlowDisk(StorageEngine engine, boolean answersEarly) {
     return new ForwardingStorageEngine(engine) {
-      /** LMDB is asked to sync with each write, instead of by a call of its own. */
+      // LMDB is asked to sync with each write, instead of by a call of its own.
       private Durability kept(Durability asked) {
         return answersEarly ? Durability.BUFFERED : asked;
       }

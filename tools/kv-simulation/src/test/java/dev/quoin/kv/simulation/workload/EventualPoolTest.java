@@ -253,7 +253,7 @@ class EventualPoolTest {
     cluster.cut(node);
     for (int i = 0; i < 100; i++) {
       Bytes key = utf8("k" + i);
-      var unused = through.get(node).put(key, key).thenRun(() -> acknowledged.add(key));
+      var _ = through.get(node).put(key, key).thenRun(() -> acknowledged.add(key));
       cluster.run(Duration.ofMillis(1));
     }
     // Discards the messages that the network would deliver late.
@@ -384,7 +384,7 @@ class EventualPoolTest {
       cluster.cutClients("n2", true);
       KvClient client = cluster.connect();
       for (int i = 0; i < 100; i++) {
-        var unused = client.keyspace(Kv.DEFAULT_KEYSPACE).async().get(utf8("k" + i));
+        var _ = client.keyspace(Kv.DEFAULT_KEYSPACE).async().get(utf8("k" + i));
         long began = cluster.world().time().nanos();
         cluster.await(client.keyspace(EventualPool.FAST).async().put(utf8("k" + i), utf8("v")));
         assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))

@@ -50,7 +50,7 @@ class PartitionTest {
       Bytes key = Bytes.utf8("k" + random.nextInt(1_000));
       CompletableFuture<?> call =
           random.nextBoolean() ? keyspace.put(key, Bytes.utf8("v" + calls)) : keyspace.get(key);
-      var unused =
+      var _ =
           call.whenComplete((done, failure) -> {
             failures += failure == null ? 0 : 1;
             slowestNanos = Math.max(slowestNanos, cluster.world().time().nanos() - began);

@@ -204,7 +204,7 @@ public abstract class ConsensusTck {
     try (TestGroup group = single()) {
       TestMember leader = group.leader();
       leader.failSyncs();
-      var unused = leader.propose("word");
+      var _ = leader.propose("word");
 
       assertThat(group.result(leader.halted)).isInstanceOf(KvException.class);
       assertThat(leader.group.isRunning()).isFalse();
@@ -218,7 +218,7 @@ public abstract class ConsensusTck {
     try (TestGroup group = single()) {
       leader = group.leader();
       leader.holdSyncs();
-      var unused = Stream.of("one", WordList.POISON, "two").map(leader::propose).toList();
+      var _ = Stream.of("one", WordList.POISON, "two").map(leader::propose).toList();
       leader.releaseSyncs();
 
       assertThat(group.result(leader.halted)).hasMessage(WordList.POISON);

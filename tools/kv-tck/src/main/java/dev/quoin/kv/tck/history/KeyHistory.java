@@ -31,7 +31,7 @@ final class KeyHistory {
   KeyHistory(Bytes key, List<Operation> operations) {
     this.key = key;
     this.operations =
-        operations.stream().sorted(Comparator.comparing(Operation::beganNanos)).toList();
+        operations.stream().sorted(Comparator.comparingLong(Operation::beganNanos)).toList();
   }
 
   /** Returns the first violation, if any. */

@@ -97,11 +97,11 @@ final class Linearization {
 
   /** Creates a search over the steps of one key, which is initially absent. */
   Linearization(List<Step> steps) {
-    this.beginnings = steps.stream().sorted(Comparator.comparing(Step::beganNanos)).toList();
+    this.beginnings = steps.stream().sorted(Comparator.comparingLong(Step::beganNanos)).toList();
     this.ends =
         steps.stream()
             .filter(Step::isCertain)
-            .sorted(Comparator.comparing(Step::endedNanos))
+            .sorted(Comparator.comparingLong(Step::endedNanos))
             .toList();
     steps.stream()
         .filter(step -> step.rank() > 0)

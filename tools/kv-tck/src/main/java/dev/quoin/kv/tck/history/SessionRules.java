@@ -52,7 +52,7 @@ final class SessionRules {
   /** Checks each call, in order of start time, against the calls that had ended by then. */
   private Optional<Violation> ofSession(List<Operation> calls) {
     List<Operation> ended =
-        calls.stream().sorted(Comparator.comparing(Operation::endedNanos)).toList();
+        calls.stream().sorted(Comparator.comparingLong(Operation::endedNanos)).toList();
     Seen seen = null;
     int next = 0;
     for (Operation each : calls) {

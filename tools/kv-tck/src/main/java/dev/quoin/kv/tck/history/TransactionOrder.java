@@ -28,7 +28,7 @@ final class TransactionOrder {
    * @param lists the names in each list
    */
   TransactionOrder(List<Done> happened, Map<String, List<String>> lists) {
-    transactions = happened.stream().sorted(Comparator.comparing(Done::beganNanos)).toList();
+    transactions = happened.stream().sorted(Comparator.comparingLong(Done::beganNanos)).toList();
     for (Done each : transactions) {
       numbers.put(each.name(), numbers.size());
     }
@@ -83,7 +83,7 @@ final class TransactionOrder {
     for (int i = 0; i < count; i++) {
       ends.add(i);
     }
-    ends.sort(Comparator.comparing(number -> transactions.get(number).endedNanos()));
+    ends.sort(Comparator.comparingLong(number -> transactions.get(number).endedNanos()));
     int ended = 0;
     for (int i = 0; i < count; i++) {
       while (transactions.get(ends.get(ended)).endedNanos() < transactions.get(i).beganNanos()) {

@@ -17,7 +17,7 @@ public record Violation(Bytes key, String rule, List<Operation> evidence) {
 
   /** Copies and sorts the evidence. */
   public Violation {
-    evidence = evidence.stream().sorted(Comparator.comparing(Operation::beganNanos)).toList();
+    evidence = evidence.stream().sorted(Comparator.comparingLong(Operation::beganNanos)).toList();
   }
 
   /** Returns the rule and one line per call, with times relative to the start of the first. */

@@ -35,20 +35,16 @@ public record Expected(String text, Predicate<@Nullable Object> test) {
 
   /** Converts typed entries to entries, and all containers to lists in iteration order. */
   static @Nullable Object normalize(@Nullable Object result) {
-    if (result instanceof TypedEntry<?, ?> entry) {
-      return new Entry((Bytes) entry.key(), (Bytes) entry.value(), entry.version());
-    } else if (result instanceof Optional<?> optional) {
-      return normalize(optional.stream().toList());
-    } else if (result instanceof OptionalLong optional) {
-      return optional.stream().boxed().toList();
-    } else if (result instanceof Map<?, ?> map) {
-      return normalize(map.entrySet());
-    } else if (result instanceof Map.Entry<?, ?> entry) {
-      return normalize(List.of(entry.getKey(), entry.getValue()));
-    } else if (result instanceof Collection<?> all) {
-      return all.stream().map(Expected::normalize).toList();
-    }
-    return result;
+    return switch (result) {
+      case TypedEntry<?, ?> entry ->
+          new Entry((Bytes) entry.key(), (Bytes) entry.value(), entry.version());
+      case Optional<?> optional -> normalize(optional.stream().toList());
+      case OptionalLong optional -> optional.stream().boxed().toList();
+      case Map<?, ?> map -> normalize(map.entrySet());
+      case Map.Entry<?, ?> entry -> normalize(List.of(entry.getKey(), entry.getValue()));
+      case Collection<?> all -> all.stream().map(Expected::normalize).toList();
+      case null, default -> result;
+    };
   }
 
   @Override

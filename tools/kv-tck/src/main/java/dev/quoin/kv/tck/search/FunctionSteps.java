@@ -165,7 +165,7 @@ final class FunctionSteps {
   private static int countAccepted(Run run, ModelDraft draft, List<Call> calls) {
     for (int i = 0; i < calls.size(); i++) {
       try {
-        var unused = calls.get(i).onModel.apply(run, draft);
+        var _ = calls.get(i).onModel.apply(run, draft);
       } catch (KvException e) {
         return i;
       }

@@ -301,7 +301,7 @@ final class PointSteps {
           run.check(
               draft -> {
                 Optional<Expected> previous = draft.get(id);
-                var unused = draft.put(id, value, expiry);
+                var _ = draft.put(id, value, expiry);
                 return previous;
               },
               () ->
@@ -320,7 +320,7 @@ final class PointSteps {
             run.check(
                 draft -> {
                   Optional<Expected> previous = draft.get(id);
-                  var unused = draft.delete(id);
+                  var _ = draft.delete(id);
                   return previous;
                 },
                 () -> untyped.call(run, k -> k.getAndDelete(key), k -> k.getAndDelete(key))));

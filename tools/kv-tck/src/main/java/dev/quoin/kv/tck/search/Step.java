@@ -51,15 +51,13 @@ public record Step(String text, Consumer<Run> action, Supplier<List<Step>> short
 
   /** Formats an argument or a result, and abbreviates long keys and values. */
   static String show(@Nullable Object value) {
-    if (value instanceof Bytes bytes && bytes.length() > MAX_SHOWN_BYTES) {
-      return "%s... (%s bytes)".formatted(bytes.slice(0, 6), bytes.length());
-    } else if (value instanceof Entry entry) {
-      return show(entry.key()) + "=" + show(entry.value()) + "@" + entry.version();
-    } else if (value instanceof KeyRange range) {
-      return show(range.from()) + ".." + show(range.to());
-    } else if (value instanceof List<?> list) {
-      return list.stream().map(Step::show).toList().toString();
-    }
-    return String.valueOf(value);
+    return switch (value) {
+      case Bytes bytes when bytes.length() > MAX_SHOWN_BYTES ->
+          "%s... (%s bytes)".formatted(bytes.slice(0, 6), bytes.length());
+      case Entry entry -> show(entry.key()) + "=" + show(entry.value()) + "@" + entry.version();
+      case KeyRange range -> show(range.from()) + ".." + show(range.to());
+      case List<?> list -> list.stream().map(Step::show).toList().toString();
+      case null, default -> String.valueOf(value);
+    };
   }
 }

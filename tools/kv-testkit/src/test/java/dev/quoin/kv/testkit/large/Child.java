@@ -75,7 +75,7 @@ final class Child implements AutoCloseable {
 
   /** Fails {@code run} if this JVM exits before it is closed. */
   void failOnExit(CompletableFuture<?> run) {
-    var unused =
+    var _ =
         process
             .onExit()
             .thenRun(() -> {

@@ -106,7 +106,7 @@ final class AntiEntropySession {
   }
 
   void begin() {
-    var unused =
+    var _ =
         CompletableFuture.supplyAsync(() -> Repair.sums(replica), context.diskExecutor())
             .thenCompose(localSums ->
                 context
@@ -215,7 +215,7 @@ final class AntiEntropySession {
     bytes += size;
     state.catchUpBytes.addAndGet(state.behindNanos == 0 ? 0 : size);
     CompletableFuture<Void> paced = new CompletableFuture<>();
-    var unused =
+    var _ =
         context
             .platform()
             .scheduler()

@@ -133,7 +133,7 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
     long oldest = stamps.ago(stamps.timing().maxAge());
     List<Cell> recent = cells.stream().filter(cell -> time(cell) >= oldest).toList();
     CompletableFuture<Long> whole = storeAll(recent);
-    var unused = orWhatFits(whole, recent);
+    var _ = orWhatFits(whole, recent);
     return recent.size() == cells.size() && !whole.isCompletedExceptionally();
   }
 

@@ -45,7 +45,7 @@ final class QuorumCollector<T> {
       collector.fail();
     }
     calls.forEach((id, call) -> {
-      var unused = call.whenComplete((response, why) -> collector.onResponse(id, response, why));
+      var _ = call.whenComplete((response, why) -> collector.onResponse(id, response, why));
     });
     return collector.majority;
   }

@@ -336,7 +336,7 @@ public final class Rebuild {
 
   private void pause(Duration time) {
     CompletableFuture<Void> over = new CompletableFuture<>();
-    var unused = platform.scheduler().schedule(() -> over.complete(null), time);
+    var _ = platform.scheduler().schedule(() -> over.complete(null), time);
     await(over);
   }
 

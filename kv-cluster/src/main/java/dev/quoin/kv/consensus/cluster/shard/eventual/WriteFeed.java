@@ -68,7 +68,7 @@ public final class WriteFeed {
       }
       bytes.addAndGet(-size);
       isBusy = true;
-      var unused =
+      var _ =
           calls
               .push(node, next, clock.nanos() + TIMEOUT.toNanos())
               .whenComplete((accepted, failure) -> {

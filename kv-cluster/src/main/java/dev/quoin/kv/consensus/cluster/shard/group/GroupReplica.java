@@ -252,7 +252,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     if (traced != null) {
       sendTraces(traced);
     }
-    var unused =
+    var _ =
         member
             .consensus()
             .propose(payload, pending)

@@ -166,7 +166,7 @@ final class HistoryKeeper {
       node = others.get(failures % others.size());
       isFetching = true;
     }
-    var unused =
+    var _ =
         parts
             .peers()
             .history(node, group, history.begin(), clock.nanos() + TIMEOUT.toNanos())

@@ -71,7 +71,7 @@ final class LogTransfer {
       CompletableFuture<Boolean> done, Duration delay, Supplier<CompletableFuture<?>> step) {
     scheduler.schedule(
         () -> {
-          var unused =
+          var _ =
               CompletableFuture.completedFuture(step)
                   .thenCompose(Supplier::get)
                   .whenComplete((result, failure) -> {
@@ -140,7 +140,7 @@ final class LogTransfer {
     }
     boolean hasRoom =
         !parts.diskSpace().isScarce() && parts.diskSpace().use().allows(Priority.BACKGROUND);
-    var unused =
+    var _ =
         request(peer, from, hasRoom ? PAGE_BYTES : 0)
             .thenAcceptAsync(
                 page -> {

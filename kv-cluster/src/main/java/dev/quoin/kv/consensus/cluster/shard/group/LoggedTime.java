@@ -52,7 +52,7 @@ final class LoggedTime {
     CompletableFuture<Long> ended = reach(millis).exceptionally(noLeader -> 0L);
     long nanos = Math.max(0, deadlineNanos - parts.platform().clock().nanos()) / 2;
     if (nanos < TIMEOUT.toNanos()) {
-      var unused =
+      var _ =
           parts.platform().scheduler().schedule(() -> ended.complete(0L), Duration.ofNanos(nanos));
     }
     return ended;

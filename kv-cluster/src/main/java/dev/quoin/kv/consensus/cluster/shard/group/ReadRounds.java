@@ -141,7 +141,7 @@ public final class ReadRounds {
       }
       List<Long> groups = new ArrayList<>(rounds.size());
       rounds.forEach(round -> groups.add(round.group));
-      var unused =
+      var _ =
           calls
               .standings(node, groups, clock.nanos() + TIMEOUT.toNanos())
               .whenComplete(

@@ -74,7 +74,7 @@ record ReplicaDigests(
     if (!mayDiscard.getAsBoolean()) {
       return unavailable("the other replicas are no healthy majority");
     }
-    var unused = replica.abandon(ReplicaDirectory.difference(), this::mark);
+    var _ = replica.abandon(ReplicaDirectory.difference(), this::mark);
     return CompletableFuture.completedFuture(null);
   }
 

@@ -72,7 +72,7 @@ final class ReplicaReads {
   private static CompletableFuture<Long> mapFailure(
       CompletableFuture<Long> future, Function<Throwable, KvException> why) {
     CompletableFuture<Long> mapped = new CompletableFuture<>();
-    var unused =
+    var _ =
         future.whenComplete((index, failure) -> {
           if (failure == null) {
             mapped.complete(index);

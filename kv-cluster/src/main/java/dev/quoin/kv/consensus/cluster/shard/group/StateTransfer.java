@@ -219,7 +219,7 @@ final class StateTransfer {
     int position = source == null ? 0 : Math.max(0, from.indexOf(source));
     String peer = from.get(position);
     source = from.get((position + 1) % from.size());
-    var unused =
+    var _ =
         entries
             .catchUp(peer)
             .thenCompose(hasCaughtUp -> {
@@ -326,7 +326,7 @@ final class StateTransfer {
                   Units.size(attempt.progress().doneBytes()),
                   Units.seconds(parts.platform().clock().nanos() - beganNanos),
                   applied));
-      var unused =
+      var _ =
           replica
               .replace(applied, engine::adopt)
               .thenRunAsync(() -> installed(peer), scheduler::execute);
@@ -382,7 +382,7 @@ final class StateTransfer {
         KvException.notApplied(
             ErrorCode.NO_SPACE, "it has discarded its old data to make room for a current copy");
     failures.set(0);
-    var unused = replica.abandon(why, engine::discard).thenRun(() -> pause(PAUSE));
+    var _ = replica.abandon(why, engine::discard).thenRun(() -> pause(PAUSE));
   }
 
   private void pause(Duration time) {

@@ -120,7 +120,7 @@ final class ForwardedWrites {
   }
 
   private void sendAlone(Write write) {
-    var unused =
+    var _ =
         alone
             .apply(write)
             .whenComplete((applied, failure) -> {
@@ -146,7 +146,7 @@ final class ForwardedWrites {
       longestNanos = Math.max(longestNanos, remainingNanos);
       out.number(write.group).number(remainingNanos).bytes(write.body);
     }
-    var unused =
+    var _ =
         calls
             .call(node, Kind.SUBMIT_MANY, out.finish(), now + longestNanos)
             .whenComplete((response, failure) -> {

@@ -32,35 +32,33 @@ final class ReadResultCodec {
   static Bytes encode(ReadResult result) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(result.index());
     Response response = result.response();
-    if (response instanceof Response.Found found) {
-      if (found.entry() == null) {
-        out.octet(NOTHING);
-      } else {
-        put(found.entry(), out.octet(FOUND));
+    switch (response) {
+      case Response.Found found -> {
+        if (found.entry() == null) {
+          out.octet(NOTHING);
+        } else {
+          put(found.entry(), out.octet(FOUND));
+        }
       }
-    } else if (response instanceof Response.Entries several) {
-      put(several.entries(), out.octet(ENTRIES));
-    } else if (response instanceof Response.Page page) {
-      put(page.entries(), out.octet(PAGE).octet(page.more() ? 1 : 0));
-    } else if (response instanceof Response.Counted counted && counted.bytes() != 0) {
-      out.octet(COUNTED_BYTES).number(counted.count()).number(counted.bytes());
-    } else if (response instanceof Response.Counted counted) {
-      out.octet(COUNTED).number(counted.count());
-    } else if (response instanceof Response.Lifetime lifetime) {
-      out.octet(LIFETIME).octet(lifetime.exists() ? 1 : 0).number(lifetime.expiresAtMillis());
-    } else if (response instanceof Response.Changes changes) {
-      put(changes, out.octet(CHANGES));
-    } else if (response instanceof Response.Loaded loaded) {
-      out.octet(LOADED).flag(loaded.entry() != null);
-      if (loaded.entry() != null) {
-        put(loaded.entry(), out);
+      case Response.Entries several -> put(several.entries(), out.octet(ENTRIES));
+      case Response.Page page -> put(page.entries(), out.octet(PAGE).octet(page.more() ? 1 : 0));
+      case Response.Counted counted when counted.bytes() != 0 ->
+          out.octet(COUNTED_BYTES).number(counted.count()).number(counted.bytes());
+      case Response.Counted counted -> out.octet(COUNTED).number(counted.count());
+      case Response.Lifetime lifetime ->
+          out.octet(LIFETIME).octet(lifetime.exists() ? 1 : 0).number(lifetime.expiresAtMillis());
+      case Response.Changes changes -> put(changes, out.octet(CHANGES));
+      case Response.Loaded loaded -> {
+        out.octet(LOADED).flag(loaded.entry() != null);
+        if (loaded.entry() != null) {
+          put(loaded.entry(), out);
+        }
+        out.number(loaded.lifetimeMillis());
       }
-      out.number(loaded.lifetimeMillis());
-    } else if (response instanceof Response.Exported encoded) {
-      out.octet(ENCODED).bytes(encoded.answer());
-    } else {
-      throw new IllegalArgumentException(
-          "response: " + response + " (expected: a response to a query)");
+      case Response.Exported encoded -> out.octet(ENCODED).bytes(encoded.answer());
+      default ->
+          throw new IllegalArgumentException(
+              "response: " + response + " (expected: a response to a query)");
     }
     return out.finish();
   }

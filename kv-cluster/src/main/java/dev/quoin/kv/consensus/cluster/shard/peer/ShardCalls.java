@@ -106,7 +106,7 @@ public final class ShardCalls implements GroupPeers {
   @Override
   public void traced(String node, long group, TracedEntry entry) {
     Bytes request = ShardRequest.of(group, 0, entry.encode()).encode();
-    var unused = calls.call(node, Kind.TRACED_ENTRY, request, clock.nanos() + TRACED_ENTRY_NANOS);
+    var _ = calls.call(node, Kind.TRACED_ENTRY, request, clock.nanos() + TRACED_ENTRY_NANOS);
   }
 
   /** Calls {@link LocalShard#read} on a node. Every failure is NOT_APPLIED. */
@@ -311,7 +311,7 @@ public final class ShardCalls implements GroupPeers {
       Outcome worst,
       Function<Bytes, T> decode) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    var unused =
+    var _ =
         calls
             .call(node, kind, request, deadlineNanos)
             .whenComplete((response, failure) -> {

@@ -32,6 +32,7 @@ final class EntryTraces {
     this.tracer = tracer;
   }
 
+  @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   synchronized void expect(TracedEntry entry) {
     if (tracer == Tracer.NONE) {
       return;

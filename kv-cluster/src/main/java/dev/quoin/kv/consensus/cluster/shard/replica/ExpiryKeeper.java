@@ -109,7 +109,7 @@ final class ExpiryKeeper {
     }
     boolean hasMoreStale = stale.hasWork();
     inFlight = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new));
-    var unused =
+    var _ =
         inFlight.thenRun(() -> {
           if (hasMoreDue || hasMoreStale) {
             rounds.request();

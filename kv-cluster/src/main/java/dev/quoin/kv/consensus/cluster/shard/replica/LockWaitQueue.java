@@ -131,7 +131,7 @@ final class LockWaitQueue {
     }
     long before = released;
     CancellableResult result = new CancellableResult(submitter.apply(submission, deadlineNanos));
-    var unused =
+    var _ =
         result.submitted.whenComplete((applied, failure) -> {
           if (failure == null) {
             result.complete(applied);
@@ -251,7 +251,7 @@ final class LockWaitQueue {
     }
     for (Waiter each : next) {
       long before = released;
-      var unused =
+      var _ =
           submitter
               .apply(each.submission, each.deadlineNanos)
               .whenComplete((applied, failure) -> ended(each, before, applied, failure));

@@ -235,7 +235,7 @@ public final class Replica implements AutoCloseable {
       CompletableFuture<Long> ready, Executor executor, Function<KeyspaceStateMachine, T> read) {
     readAtNanos = clock.nanos();
     CompletableFuture<T> result = new CompletableFuture<>();
-    var unused =
+    var _ =
         ready.whenComplete((index, failure) -> {
           if (failure == null) {
             executor.execute(() -> complete(result, read));

@@ -53,7 +53,7 @@ final class TimeJumps {
   /** Submits the jump that a command would cause, so that it is applied before the command. */
   void prepareFor(Command command, long deadlineNanos) {
     if (!(command instanceof Command.Advance) && isJump(command.notBefore())) {
-      var unused = advance(command.notBefore(), deadlineNanos);
+      var _ = advance(command.notBefore(), deadlineNanos);
     }
   }
 

@@ -75,7 +75,7 @@ final class DifferenceSource {
     }
     if (snapshots.size() >= MAX_OPEN) {
       OpenSnapshot oldest =
-          Collections.min(snapshots.values(), Comparator.comparing(all -> all.usedAtNanos));
+          Collections.min(snapshots.values(), Comparator.comparingLong(all -> all.usedAtNanos));
       closeMatching(oldest::equals);
     }
     OpenSnapshot fresh = new OpenSnapshot(origin, platform.clock().nanos());

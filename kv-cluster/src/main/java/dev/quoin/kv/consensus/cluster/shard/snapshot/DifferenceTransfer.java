@@ -184,7 +184,7 @@ final class DifferenceTransfer extends Transfer {
   @Override
   synchronized void release() {
     if (own != null) {
-      var unused = own.thenAccept(state -> state.ifPresent(FrozenState::close));
+      var _ = own.thenAccept(state -> state.ifPresent(FrozenState::close));
     }
     StorageEngine open = incoming;
     incoming = null;

@@ -118,7 +118,7 @@ public final class SnapshotInstall implements AutoCloseable {
           "the incremental transfer to {0} failed, so a full one follows: {1}",
           parts.engine().home().engine(),
           why);
-      var unused = beginFullCopy();
+      var _ = beginFullCopy();
     }
   }
 

@@ -556,7 +556,7 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
   }
 
   /** A cursor over the engine's keys merged with the pending changes. */
-  private final class MergedKeys implements Keys {
+  final class MergedKeys implements Keys {
     private final int keyspace;
     private final Table table;
     private final Cursor engineKeys;

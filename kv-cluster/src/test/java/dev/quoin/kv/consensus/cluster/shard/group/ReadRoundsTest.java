@@ -155,7 +155,7 @@ class ReadRoundsTest implements GroupPeers {
 
   @Test
   void leaderAsksTheOtherFollowerAtOnceIfThePreferredOneFails() {
-    var unused = confirmWithBothFollowers();
+    var _ = confirmWithBothFollowers();
     CompletableFuture<Long> index = rounds.confirm(leader);
 
     calls

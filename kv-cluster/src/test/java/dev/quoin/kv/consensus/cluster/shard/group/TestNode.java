@@ -182,7 +182,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
   }
 
   private <T> void respond(CompletableFuture<T> result, CompletableFuture<T> answer) {
-    var unused =
+    var _ =
         result.whenCompleteAsync(
             (value, failure) -> {
               if (failure == null) {

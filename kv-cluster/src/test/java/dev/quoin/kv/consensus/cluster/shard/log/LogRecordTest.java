@@ -41,14 +41,13 @@ class LogRecordTest {
   }
 
   private static ByteBuffer encode(LogRecord record) {
-    if (record instanceof LogRecord.Entry entry) {
-      return LogRecord.entry(entry.group(), entry.entry());
-    } else if (record instanceof LogRecord.Truncation truncation) {
-      return LogRecord.truncation(truncation.group(), truncation.from());
-    } else if (record instanceof LogRecord.State state) {
-      return LogRecord.state(state.group(), state.state());
-    }
-    return LogRecord.forgotten(record.group());
+    return switch (record) {
+      case LogRecord.Entry entry -> LogRecord.entry(entry.group(), entry.entry());
+      case LogRecord.Truncation truncation ->
+          LogRecord.truncation(truncation.group(), truncation.from());
+      case LogRecord.State state -> LogRecord.state(state.group(), state.state());
+      default -> LogRecord.forgotten(record.group());
+    };
   }
 
   @Test

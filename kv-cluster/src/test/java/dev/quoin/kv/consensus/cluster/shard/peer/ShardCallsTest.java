@@ -243,7 +243,7 @@ class ShardCallsTest {
 
   @Test
   void exchangeKeepsItsMark() {
-    var unused = calls.submit("b", GROUP, PUT.asExchange(true), soon);
+    var _ = calls.submit("b", GROUP, PUT.asExchange(true), soon);
     pair.time.run();
     assertThat(replica.received).containsExactly(PUT.asExchange(true), soon);
   }

@@ -281,7 +281,7 @@ class ApplierTest {
     group.replica.tick();
     List<Boolean> wasShared = new ArrayList<>();
 
-    var unused =
+    var _ =
         group.replica.replace(
             8,
             () -> {
@@ -317,7 +317,7 @@ class ApplierTest {
     StorageEngine fresh = engine;
     assertThatThrownBy(() ->
             group.replica.read(machine -> {
-              var unused =
+              var _ =
                   group.replica.replace(
                       2,
                       () -> {

@@ -293,8 +293,7 @@ class ProposalsTest {
     group.write(new Command.RegisterSession(2));
     group.run();
     group.clock.advance(Duration.ofMinutes(40));
-    CompletableFuture<Result> unused =
-        group.submit(new Submission(2, 1, 0, TestGroup.put("a", "1")));
+    var _ = group.submit(new Submission(2, 1, 0, TestGroup.put("a", "1")));
     group.replica.tick();
     group.run();
     group.clock.advance(Duration.ofMinutes(21));
@@ -329,7 +328,7 @@ class ProposalsTest {
   @Test
   void writesShareALogEntry() {
     for (int sequence = 1; sequence <= 3; sequence++) {
-      var unused = group.submit(new Submission(7, sequence, 0, TestGroup.put("a", "1")));
+      var _ = group.submit(new Submission(7, sequence, 0, TestGroup.put("a", "1")));
       group.write(TestGroup.put("b", "1"));
     }
     group.run();

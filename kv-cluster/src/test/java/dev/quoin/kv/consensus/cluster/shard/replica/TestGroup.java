@@ -176,7 +176,7 @@ final class TestGroup implements ReplicaListener {
   CompletableFuture<Result> submit(Submission submission) {
     CompletableFuture<Result> result = new CompletableFuture<>();
     CompletableFuture<Applied> applied = replica.submit(submission, clock.nanos() + 1_000_000_000L);
-    var unused =
+    var _ =
         applied.whenComplete((done, failure) -> {
           if (failure == null) {
             result.complete(done.result());
@@ -189,7 +189,7 @@ final class TestGroup implements ReplicaListener {
 
   /** Submits without looking at the result. */
   void write(Command command) {
-    CompletableFuture<Result> unused = submit(command);
+    var _ = submit(command);
   }
 
   @Nullable String value(String key) {

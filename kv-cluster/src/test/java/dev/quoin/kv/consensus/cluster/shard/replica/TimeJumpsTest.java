@@ -78,7 +78,7 @@ class TimeJumpsTest {
 
   @Test
   void leasesKeepTheirRemainingTtlWhenABackupAdvancesTheHybridClock() {
-    var unused = group.replica.advance(tomorrow, tomorrow, group.clock.nanos() + 1_000_000_000L);
+    var _ = group.replica.advance(tomorrow, tomorrow, group.clock.nanos() + 1_000_000_000L);
     assertLeasesKeepTheirTimeLeft();
   }
 }

@@ -118,7 +118,7 @@ class SnapshotTest {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
       ahead.apply(1, 10);
       for (int attempt = 0; attempt < 2; attempt++) {
-        var unused = ahead.source.open(10);
+        var _ = ahead.source.open(10);
         ahead.scheduler.runAll();
         assertThat(ahead.source.isPinning()).isTrue();
         ahead.clock.advance(Duration.ofSeconds(15));

@@ -61,7 +61,7 @@ record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<S
   /** Measures writes per second until the time is up or {@code done} returns true. */
   private double rate(Runner.Running writes, BooleanSupplier done, double seconds)
       throws IOException, InterruptedException {
-    var unused = writes.drainLatencies();
+    var _ = writes.drainLatencies();
     long begun = System.nanoTime();
     long count = 0;
     double took = 0;

@@ -18,7 +18,7 @@ record Restarts(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<
   String run(int clients) throws IOException, InterruptedException {
     try (Runner.Running writes = runner.start(store, Operation.SET, clients, 1)) {
       writes.runFor(WARMUP_SECONDS);
-      var unused = writes.drainLatencies();
+      var _ = writes.drainLatencies();
       for (String node : cluster.nodes()) {
         progress.accept("restarting " + node);
         cluster.stop(node);

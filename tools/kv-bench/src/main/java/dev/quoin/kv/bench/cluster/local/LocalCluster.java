@@ -211,7 +211,7 @@ public final class LocalCluster implements AutoCloseable {
     CompletableFuture<?> ended =
         CompletableFuture.allOf(
             all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new));
-    var unused =
+    var _ =
         ended
             .completeOnTimeout(null, EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .thenRun(() -> all.forEach(ProcessHandle::destroyForcibly))

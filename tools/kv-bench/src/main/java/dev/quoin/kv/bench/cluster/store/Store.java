@@ -58,7 +58,7 @@ public abstract class Store implements LoadTarget, Caller {
 
   @Override
   public void call(int key, Callback callback) {
-    var unused =
+    var _ =
         call(Operation.SET, key)
             .whenComplete((response, failure) -> {
               Throwable cause = cause(failure);
@@ -109,7 +109,7 @@ public abstract class Store implements LoadTarget, Caller {
     private void send(Batches batches, int requests) {
       Load load = batches.load();
       for (int i = 0; i < requests; i++) {
-        var unused =
+        var _ =
             store
                 .call(load.operation(), load.nextKey())
                 .whenComplete((response, failure) -> ended(batches, cause(failure)));

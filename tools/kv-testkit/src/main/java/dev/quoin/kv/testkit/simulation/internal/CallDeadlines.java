@@ -45,7 +45,7 @@ public record CallDeadlines(World world) {
   /** Checks a call that has just begun, and returns it. */
   public <T> CompletableFuture<T> track(String what, Duration timeout, CompletableFuture<T> call) {
     Scheduler.Cancellable alarm = alarm(what, timeout);
-    var unused = call.whenComplete((result, failure) -> alarm.cancel());
+    var _ = call.whenComplete((result, failure) -> alarm.cancel());
     return call;
   }
 
@@ -69,7 +69,7 @@ public record CallDeadlines(World world) {
             throw e.getTargetException();
           }
           if (result instanceof CompletableFuture<?> call) {
-            var unused = track(method.getName(), keyspace.timeout(), call);
+            var _ = track(method.getName(), keyspace.timeout(), call);
             boolean isUnrepeatable = isEventual && isUnrepeatable(method, arguments);
             reportFailure(
                 "a call of %s on %s".formatted(method.getName(), keyspace.name()),
@@ -92,7 +92,7 @@ public record CallDeadlines(World world) {
 
   private void reportFailure(String what, Kind kind, CompletableFuture<?> call) {
     long began = world.time().nanos();
-    var unused =
+    var _ =
         call.whenComplete((result, failure) -> {
           if (failure != null && Futures.unwrap(failure) instanceof KvException cause) {
             world.callFailed(new CallFailures.Failure(what, kind, began, cause));

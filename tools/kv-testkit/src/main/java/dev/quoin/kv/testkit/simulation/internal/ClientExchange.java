@@ -41,7 +41,7 @@ record ClientExchange(
   @Override
   public void deliverWithoutReply(Runnable instead) {
     CompletableFuture<Response> reply = new CompletableFuture<>();
-    var unused = reply.whenComplete((response, failure) -> instead.run());
+    var _ = reply.whenComplete((response, failure) -> instead.run());
     deliverTo(new FutureResponder(reply));
   }
 

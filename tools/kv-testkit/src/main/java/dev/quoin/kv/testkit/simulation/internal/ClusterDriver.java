@@ -166,7 +166,7 @@ public final class ClusterDriver implements AutoCloseable {
         world.invariants().checkReplicas(name, cluster.replicas(), node.isPaused());
       }
     });
-    var unused = world.time().schedule(this::checkReplicas, CHECK_INTERVAL);
+    var _ = world.time().schedule(this::checkReplicas, CHECK_INTERVAL);
   }
 
   /** Returns whether the newest shard map has a leader for every shard of the default keyspace. */
@@ -282,7 +282,7 @@ public final class ClusterDriver implements AutoCloseable {
 
   public void run(Duration time) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
-    var unused = world.time().schedule(() -> over.complete(true), time);
+    var _ = world.time().schedule(() -> over.complete(true), time);
     if (SimulatedThread.current() == null) {
       until("time to pass", time.plus(TIMEOUT), over::isDone);
     } else {
@@ -478,7 +478,7 @@ public final class ClusterDriver implements AutoCloseable {
 
   /** Runs a task after this much simulated time. */
   public void after(long millis, Runnable task) {
-    var unused = world.time().schedule(task, Duration.ofMillis(millis));
+    var _ = world.time().schedule(task, Duration.ofMillis(millis));
   }
 
   public void heal() {

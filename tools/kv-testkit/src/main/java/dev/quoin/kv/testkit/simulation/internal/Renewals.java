@@ -18,7 +18,7 @@ public final class Renewals implements Scheduler {
 
   @Override
   public void execute(Runnable task) {
-    var unused = schedule(task, Duration.ZERO);
+    var _ = schedule(task, Duration.ZERO);
   }
 
   @Override

@@ -117,6 +117,6 @@ public final class RequestFaults {
           delayed--;
           task.run();
         };
-    var unused = world.time().schedule(arrival, delay);
+    var _ = world.time().schedule(arrival, delay);
   }
 }

@@ -56,7 +56,7 @@ final class SimulatedClientTransport implements ClientTransport {
           .thenApply(connection -> new Socket(connection, node));
     }
     CompletableFuture<Connection> never = new CompletableFuture<>();
-    var unused =
+    var _ =
         world
             .time()
             .schedule(
@@ -152,7 +152,7 @@ final class SimulatedClientTransport implements ClientTransport {
 
       /** Delivers the request with its full timeout, because timeouts are sent as durations. */
       private void deliverLate(long timeoutNanos) {
-        var unused =
+        var _ =
             delegate
                 .connect(endpoint(), CONNECT_TIMEOUT)
                 .thenAccept(orphan ->

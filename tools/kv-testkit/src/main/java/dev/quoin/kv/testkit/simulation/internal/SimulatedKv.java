@@ -142,7 +142,7 @@ public final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   @Override
   public void await(CompletableFuture<?> event, Duration atMost) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
-    var unused = event.thenRun(() -> over.complete(true));
+    var _ = event.thenRun(() -> over.complete(true));
     var late = cluster.world().time().schedule(() -> over.complete(false), atMost);
     cluster.await(over);
     late.cancel();

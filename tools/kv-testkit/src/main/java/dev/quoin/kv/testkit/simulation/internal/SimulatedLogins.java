@@ -161,7 +161,7 @@ public final class SimulatedLogins implements UnaryOperator<RequestHandler> {
         node.handle(context, request, as(login.join(), responder));
         return;
       }
-      var unused =
+      var _ =
           login.whenComplete((who, failure) -> {
             if (who == null) {
               responder.fail((KvException) failure);

@@ -243,7 +243,7 @@ public final class SimulatedNode {
             Objects.requireNonNull(node.cluster()),
             server,
             EnumSet.noneOf(ErrorCode.class));
-    var unused = node.deviceFailure().thenAccept(why -> failed(process, why));
+    var _ = node.deviceFailure().thenAccept(why -> failed(process, why));
   }
 
   private NodeConfig config() {
@@ -401,7 +401,7 @@ public final class SimulatedNode {
     long deadline = deadline(timeout);
     CompletableFuture<Object> changed = new CompletableFuture<>();
     now.process.run(() -> {
-      var unused =
+      var _ =
           now.cluster
               .change(command, deadline)
               .whenComplete((done, failure) -> {
@@ -422,7 +422,7 @@ public final class SimulatedNode {
   public CompletableFuture<Response> call(
       Request request, Duration timeout, UnaryOperator<RequestContext> context) {
     CompletableFuture<Response> result = new CompletableFuture<>();
-    var unused =
+    var _ =
         world
             .time()
             .schedule(

@@ -99,7 +99,7 @@ final class SimulatedPeers implements PeerTransport {
         return link.send(group, payload);
       }
       lastNanos = Math.max(lastNanos + 1, now + delay);
-      var unused =
+      var _ =
           world.time().schedule(() -> link.send(group, payload), Duration.ofNanos(lastNanos - now));
       return true;
     }
@@ -116,7 +116,7 @@ final class SimulatedPeers implements PeerTransport {
     private void retransmit() {
       List<Runnable> late = List.copyOf(unacknowledged);
       unacknowledged.clear();
-      var unused =
+      var _ =
           world
               .time()
               .schedule(() -> late.forEach(Runnable::run), world.links().retransmissionDelay());

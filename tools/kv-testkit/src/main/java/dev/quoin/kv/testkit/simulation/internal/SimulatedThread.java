@@ -73,7 +73,7 @@ final class SimulatedThread {
   /** Like {@link #await}, but returns false instead of unwinding a thread that must end. */
   boolean tryAwait(CompletableFuture<?> done) {
     if (!over) {
-      var unused = done.whenComplete((value, error) -> executor.execute(this::resume));
+      var _ = done.whenComplete((value, error) -> executor.execute(this::resume));
       yielded.release();
       go.acquireUninterruptibly();
     }
