@@ -9,6 +9,8 @@ import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.FreePorts;
 import java.io.ByteArrayOutputStream;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +40,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 /**
  * Compiles and runs the Java blocks of the manual. A block with a package declaration is a source
  * file: it is compiled with the earlier source files of its page, and its {@code main} method or
- * its tests are run. Any other block is a snippet of statements and types.
+ * its tests are run. So is a block with a top-level {@code main} method. Any other block is a
+ * snippet of statements and types.
  *
  * <p>The variable {@code directory} and the paths passed to {@code Path.of} point into a temporary
  * directory, and a node in this process replaces {@code localhost:7400}.
@@ -50,6 +53,8 @@ final class JavaBlocksTest {
 
   private static final Pattern SOURCE_FILE =
       Pattern.compile("(?ms)\\Apackage ([\\w.]+);.*?^(?:(?:public|final) )*class (\\w+)");
+
+  private static final Pattern COMPACT_SOURCE_FILE = Pattern.compile("(?m)^void main\\(");
 
   /** Subclasses of the conformance kits declare no tests, so they are only compiled. */
   private static final Pattern TEST = Pattern.compile("@(?:Test|SimulatedCluster)\\b");
@@ -168,6 +173,12 @@ final class JavaBlocksTest {
       runSourceFile(block, file.group(1) + "." + file.group(2), endpoint);
       return;
     }
+    if (COMPACT_SOURCE_FILE.matcher(block.text()).find()) {
+      try (URLClassLoader loader = compile(block, Map.of("Program", code(block, endpoint)))) {
+        runInstanceMain(loader.loadClass("Program"));
+      }
+      return;
+    }
     String snippet = source(code(block, endpoint), importsOf(block));
     try (URLClassLoader loader = compile(block, Map.of("Block", snippet))) {
       loader
@@ -189,10 +200,20 @@ final class JavaBlocksTest {
       Class<?> type = loader.loadClass(className);
       if (block.text().contains("static void main(")) {
         type.getMethod("main", String[].class).invoke(null, (Object) new String[0]);
+      } else if (block.text().contains("void main(")) {
+        runInstanceMain(type);
       } else if (TEST.matcher(block.text()).find()) {
         runTests(type);
       }
     }
+  }
+
+  private static void runInstanceMain(Class<?> type) throws Exception {
+    Constructor<?> constructor = type.getDeclaredConstructor();
+    Method main = type.getDeclaredMethod("main");
+    constructor.setAccessible(true);
+    main.setAccessible(true);
+    main.invoke(constructor.newInstance());
   }
 
   private static void runTests(Class<?> type) {
@@ -231,7 +252,12 @@ final class JavaBlocksTest {
             .flatMap(one -> IMPORT.matcher(one.text()).results().map(MatchResult::group))
             .distinct()
             .collect(Collectors.joining("\n"));
-    return imports.isEmpty() ? USUAL_IMPORTS : imports;
+    // A compact source file imports java.base without saying so.
+    boolean isCompact =
+        blocksUpTo(block).stream().anyMatch(one -> COMPACT_SOURCE_FILE.matcher(one.text()).find());
+    return imports.isEmpty()
+        ? USUAL_IMPORTS
+        : imports + (isCompact ? "\nimport module java.base;" : "");
   }
 
   private static String source(String code, String imports) {
