@@ -59,8 +59,7 @@ public final class AcceptedCalls {
 
   private final CountDownLatch finished = new CountDownLatch(1);
 
-  @SuppressWarnings("ThreadLocalUsage") // Each store has its own, and a value lives for one call.
-  private final ThreadLocal<Boolean> inAcceptedCall = new ThreadLocal<>();
+  private final ScopedValue<Boolean> inAcceptedCall = ScopedValue.newInstance();
 
   private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isDeferring = new AtomicBoolean();
@@ -217,7 +216,7 @@ public final class AcceptedCalls {
   }
 
   private boolean isClosed() {
-    return closing && inAcceptedCall.get() == null;
+    return closing && !inAcceptedCall.isBound();
   }
 
   private KvException closed() {
@@ -226,15 +225,7 @@ public final class AcceptedCalls {
 
   /** Runs a step of an accepted call, which may start calls even while the owner closes. */
   public <T extends @Nullable Object> T continueWith(Supplier<T> step) {
-    if (inAcceptedCall.get() != null) {
-      return step.get();
-    }
-    inAcceptedCall.set(true);
-    try {
-      return step.get();
-    } finally {
-      inAcceptedCall.remove();
-    }
+    return ScopedValue.where(inAcceptedCall, true).call(step::get);
   }
 
   /**
@@ -293,7 +284,7 @@ public final class AcceptedCalls {
   public void close(Duration timeout) {
     closing = true;
     // A transaction function that closes its store would wait for itself.
-    if (heldBytes.get() == 0 || inAcceptedCall.get() != null) {
+    if (heldBytes.get() == 0 || inAcceptedCall.isBound()) {
       return;
     }
     long nanos = Arguments.nanos(timeout);

@@ -25,8 +25,8 @@ public final class EscapedWrites {
   /** Bounds the memory and the log output of a program that generates keyspace names. */
   private static final int MAX_WARNINGS = 100;
 
-  /** The reads of the function that this thread is running, or null outside of one. */
-  private static final ThreadLocal<@Nullable Reads> IN_FUNCTION = new ThreadLocal<>();
+  /** The reads of the function that this thread is running; null during an intended write. */
+  private static final ScopedValue<@Nullable Reads> IN_FUNCTION = ScopedValue.newInstance();
 
   private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
@@ -64,48 +64,36 @@ public final class EscapedWrites {
 
   /** Runs a transaction function, and reports the direct writes that it makes on this thread. */
   public static <T extends @Nullable Object> T detectIn(Reads reads, Supplier<T> function) {
-    Reads outer = IN_FUNCTION.get();
-    IN_FUNCTION.set(reads);
-    try {
-      return function.get();
-    } finally {
-      IN_FUNCTION.set(outer);
-    }
+    return ScopedValue.where(IN_FUNCTION, reads).call(function::get);
   }
 
   /** Makes reads whose results the application does not see, so that they cause no warning. */
   public static <T> T unrecorded(Supplier<T> reads) {
-    return IN_FUNCTION.get() == null ? reads.get() : detectIn(new Reads(), reads);
+    return runningFunction() == null ? reads.get() : detectIn(new Reads(), reads);
   }
 
   /** Makes a write that is meant to be no part of a transaction, so that it causes no warning. */
   public static <T> T intended(Supplier<T> write) {
-    Reads outer = IN_FUNCTION.get();
-    IN_FUNCTION.set(null);
-    try {
-      return write.get();
-    } finally {
-      IN_FUNCTION.set(outer);
-    }
+    return ScopedValue.where(IN_FUNCTION, null).call(write::get);
   }
 
   /** Called on the application's thread before each write through a keyspace. */
   public static void checkWrite(String keyspace) {
-    if (IN_FUNCTION.get() != null) {
+    if (runningFunction() != null) {
       warn("A write to keyspace " + keyspace);
     }
   }
 
   /** Called on the application's thread before each transaction. */
   public static void checkTransaction() {
-    if (IN_FUNCTION.get() != null) {
+    if (runningFunction() != null) {
       warn("A nested transaction");
     }
   }
 
   /** Called on the application's thread before each read of a key through a keyspace. */
   public static void recordRead(Object owner, String keyspace, Bytes key) {
-    Reads reads = IN_FUNCTION.get();
+    Reads reads = runningFunction();
     if (reads != null) {
       reads.add(owner, keyspace, key);
     }
@@ -113,7 +101,7 @@ public final class EscapedWrites {
 
   /** Like {@link #recordRead}, for several keys. */
   public static void recordReads(Object owner, String keyspace, Collection<Bytes> keys) {
-    Reads reads = IN_FUNCTION.get();
+    Reads reads = runningFunction();
     if (reads != null) {
       keys.forEach(key -> reads.add(owner, keyspace, key));
     }
@@ -125,6 +113,10 @@ public final class EscapedWrites {
         "A transaction writes a key of keyspace "
             + keyspace
             + " that its function has read outside the transaction, so it can overwrite a concurrent update. Read through the Transaction, typedKeyspace.in(tx) or table.in(tx).");
+  }
+
+  private static @Nullable Reads runningFunction() {
+    return IN_FUNCTION.isBound() ? IN_FUNCTION.get() : null;
   }
 
   private static void warn(String write) {

@@ -41,7 +41,7 @@ public final class TransactionRunner {
   private record Frame(
       TransactionRunner runner, LockedTransaction transaction, @Nullable Frame outer) {}
 
-  private static final ThreadLocal<@Nullable Frame> INNERMOST = new ThreadLocal<>();
+  private static final ScopedValue<Frame> INNERMOST = ScopedValue.newInstance();
 
   private final TransactionalStore store;
   private final Platform platform;
@@ -114,13 +114,14 @@ public final class TransactionRunner {
   /** Runs the function. The returned supplier yields its result or rethrows its exception. */
   private <T extends @Nullable Object> Supplier<T> attempt(
       RunningTransaction transaction, Function<Transaction, T> work) {
-    Frame outer = INNERMOST.get();
     LockedTransaction shared = new LockedTransaction(transaction);
-    INNERMOST.set(new Frame(this, shared, outer));
     try {
       T result;
       try {
-        result = EscapedWrites.detectIn(transaction.escapedReads(), () -> work.apply(shared));
+        result =
+            ScopedValue.where(INNERMOST, new Frame(this, shared, innermost()))
+                .call(() ->
+                    EscapedWrites.detectIn(transaction.escapedReads(), () -> work.apply(shared)));
       } finally {
         shared.end();
       }
@@ -132,9 +133,11 @@ public final class TransactionRunner {
       return () -> {
         throw TransactionRunner.<RuntimeException>rethrow(e);
       };
-    } finally {
-      INNERMOST.set(outer);
     }
+  }
+
+  private static @Nullable Frame innermost() {
+    return INNERMOST.isBound() ? INNERMOST.get() : null;
   }
 
   @SuppressWarnings("unchecked") // The cast is erased, so a checked exception passes unwrapped.
@@ -189,7 +192,7 @@ public final class TransactionRunner {
    */
   private Response.Transacted reportNested(Request.Transact request, Response.Transacted done) {
     boolean succeeded = done.failedCheck() == Response.Transacted.SUCCEEDED;
-    for (Frame frame = INNERMOST.get(); frame != null; frame = frame.outer()) {
+    for (Frame frame = innermost(); frame != null; frame = frame.outer()) {
       if (frame.runner() == this) {
         frame
             .transaction()

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * wait for one of those, because they wait for it. Thread-safe.
  */
 final class Load {
-  private static final ThreadLocal<@Nullable Load> RUNNING = new ThreadLocal<>();
+  private static final ScopedValue<Load> RUNNING = ScopedValue.newInstance();
 
   private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
   private final @Nullable Load caller;
 
   /** Must run on the thread that calls the cache. */
   Load() {
-    this.caller = RUNNING.get();
+    this.caller = RUNNING.isBound() ? RUNNING.get() : null;
   }
 
   CompletableFuture<@Nullable Object> result() {
@@ -25,13 +25,7 @@ final class Load {
 
   /** Runs the loader, on any thread. */
   <T extends @Nullable Object> T run(Supplier<T> loader) {
-    Load before = RUNNING.get();
-    RUNNING.set(this);
-    try {
-      return loader.get();
-    } finally {
-      RUNNING.set(before);
-    }
+    return ScopedValue.where(RUNNING, this).call(loader::get);
   }
 
   /** Returns whether the loader of {@code other} has caused this load, directly or not. */
