@@ -116,7 +116,7 @@ final class ExpirySweeper {
     boolean isFull = due.size() == RECORDS_PER_STEP;
     hasMoreDue = isFull;
     inLockedBatches(due, deadline, this::removeExpired);
-    position = isFull ? due.get(due.size() - 1) : to;
+    position = isFull ? due.getLast() : to;
   }
 
   /** Passes a few records at a time to {@code write}, with their entries locked. */

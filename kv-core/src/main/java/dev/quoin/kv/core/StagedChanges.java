@@ -106,7 +106,7 @@ final class StagedChanges {
   /** Returns the key that was deleted last in a keyspace, or null if none was. */
   @Nullable Bytes lastRemoved(KeyspaceTable keyspace) {
     List<Bytes> removed = part(keyspace).removed;
-    return removed == null ? null : removed.get(removed.size() - 1);
+    return removed == null ? null : removed.getLast();
   }
 
   private Part part(KeyspaceTable keyspace) {

@@ -104,33 +104,43 @@ public final class StoreService implements AutoCloseable {
   public Response execute(RequestContext context, Request request) {
     store.checkOpen();
     RequestType type = RequestType.of(request);
-    return switch (type) {
-      case PING -> Response.Done.INSTANCE;
-      case DESCRIBE -> new Response.Described(facts());
-      case LIST_KEYSPACES -> new Response.Names(List.copyOf(store.directory.names()));
-      case OPEN_SESSION -> openSession((Request.OpenSession) request, "");
-      case CREATE_KEYSPACE -> create((Request.CreateKeyspace) request);
-      case DROP_KEYSPACE -> drop((Request.DropKeyspace) request);
-      case GET_KEYSPACE -> definition((Request.GetKeyspace) request);
-      case GET_CAPACITY ->
-          new Response.Bounded(store.evictions.capacity(((Request.GetCapacity) request).name()));
-      case SET_CAPACITY -> setCapacity((Request.SetCapacity) request);
-      case GET ->
-          reads(request)
-              .found(((Request.Get) request).key(), context.remainingNanos(store.clock.nanos()));
-      case REVALIDATE ->
-          new EmbeddedWatches(store).revalidate((Request.Revalidate) request, deadline(context));
-      case GET_ALL, GET_EXPIRY, LOAD, SCAN, COUNT ->
+    return switch (request) {
+      case Request.Ping _ -> Response.Done.INSTANCE;
+      case Request.Describe _ -> new Response.Described(facts());
+      case Request.ListKeyspaces _ -> new Response.Names(List.copyOf(store.directory.names()));
+      case Request.OpenSession open -> openSession(open, "");
+      case Request.CreateKeyspace create -> create(create);
+      case Request.DropKeyspace drop -> drop(drop);
+      case Request.GetKeyspace get -> definition(get);
+      case Request.GetCapacity get -> new Response.Bounded(store.evictions.capacity(get.name()));
+      case Request.SetCapacity set -> setCapacity(set);
+      case Request.Get get ->
+          reads(request).found(get.key(), context.remainingNanos(store.clock.nanos()));
+      case Request.Revalidate revalidate ->
+          new EmbeddedWatches(store).revalidate(revalidate, deadline(context));
+      case Request.GetAll _, Request.GetExpiry _, Request.Load _, Request.Scan _, Request.Count _ ->
           reads(request).execute(request, deadline(context));
-      case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, WRITE_ALL, TRANSACT -> write(context, request);
-      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT ->
+      case Request.Put _,
+          Request.Update _,
+          Request.Delete _,
+          Request.DeleteRange _,
+          Request.Batch _,
+          Request.WriteAll _,
+          Request.Transact _ ->
+          write(context, request);
+      case Request.OpenSnapshot _, Request.ReadSnapshot _, Request.CloseSnapshot _ ->
           new EmbeddedSnapshots(store).execute(context, request);
-      case MANY -> many(context, (Request.Many) request);
-      case GET_SHARD_MAP, LIST_REPLICAS, CREATE_POOL, CHANGE_NODE, FINISH_UPGRADE, ADMINISTER ->
+      case Request.Many many -> many(context, many);
+      case Request.GetShardMap _,
+          Request.ListReplicas _,
+          Request.CreatePool _,
+          Request.ChangeNode _,
+          Request.FinishUpgrade _,
+          Request.Administer _ ->
           throw KvException.notApplied(
               ErrorCode.UNSUPPORTED,
               type.label() + " needs a cluster, but this is a standalone node");
-      case WATCH, GET_OVERVIEW, EXPORT ->
+      case Request.Watch _, Request.GetOverview _, Request.Export _ ->
           throw new IllegalArgumentException("execute does not handle " + type.label());
     };
   }

@@ -11,7 +11,6 @@ import dev.quoin.kv.core.SyncQueue;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Span;
@@ -39,11 +38,10 @@ final class StandaloneRequests implements RequestService {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    switch (RequestType.of(request)) {
-      case DESCRIBE -> caller.answer(new Response.Described(facts.get()));
-      case OPEN_SESSION ->
-          caller.answer(store.openSession((Request.OpenSession) request, caller.client()));
-      case WATCH -> watch(context, (Request.Watch) request, caller);
+    switch (request) {
+      case Request.Describe _ -> caller.answer(new Response.Described(facts.get()));
+      case Request.OpenSession open -> caller.answer(store.openSession(open, caller.client()));
+      case Request.Watch watch -> watch(context, watch, caller);
       default -> {
         if (syncsWithoutThread(context, request)) {
           write(context, request, caller);

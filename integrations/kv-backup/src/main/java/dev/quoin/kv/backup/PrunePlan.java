@@ -84,7 +84,7 @@ record PrunePlan(Timelines all, Set<ManifestName> kept, Set<ManifestName> oldSeg
   private static List<ManifestName> expired(
       Timelines.Run run, List<ManifestName> backups, long horizon, Set<ManifestName> kept) {
     List<ManifestName> bases = backups.stream().filter(run::reaches).toList();
-    ManifestName newest = backups.get(backups.size() - 1);
+    ManifestName newest = backups.getLast();
     // The archive may lag behind a backup that has just finished.
     boolean mayGrow =
         run.timeline().equals(newest.timeline())

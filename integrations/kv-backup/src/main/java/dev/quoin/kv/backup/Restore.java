@@ -95,9 +95,7 @@ public final class Restore implements Image {
 
   private static @Nullable String layoutProblem(Route route, Inspection found) {
     List<ManifestName> path = route.path();
-    return path.isEmpty()
-        ? null
-        : found.problems(path.get(path.size() - 1)).stream().findFirst().orElse(null);
+    return path.isEmpty() ? null : found.problems(path.getLast()).stream().findFirst().orElse(null);
   }
 
   private void checkLayout() {

@@ -72,7 +72,7 @@ final class KeyQueues {
    * @param timeoutNanos how long the calls before them may take
    */
   Result run(Bytes id, List<ListenerCall> calls, long timeoutNanos) {
-    ListenerCall last = calls.get(calls.size() - 1);
+    ListenerCall last = calls.getLast();
     long start = clock.nanos();
     while (true) {
       KeyQueue queue;

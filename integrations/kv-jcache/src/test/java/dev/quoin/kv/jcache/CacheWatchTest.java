@@ -57,7 +57,7 @@ class CacheWatchTest {
   }
 
   private void failLatest() {
-    opened.get(opened.size() - 1).onError(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
+    opened.getLast().onError(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
     time.advance(Duration.ofMillis(1));
   }
 

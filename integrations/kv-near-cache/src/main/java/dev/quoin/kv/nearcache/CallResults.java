@@ -113,7 +113,7 @@ final class CallResults implements CallObserver {
     } else if (entries.isEmpty()) {
       return KeyRange.lessThan(Bytes.EMPTY);
     }
-    Bytes last = entries.get(entries.size() - 1).key();
+    Bytes last = entries.getLast().key();
     return scan.isReverse()
         ? new KeyRange(last, scan.range().to())
         : new KeyRange(scan.range().from(), KeyRange.after(last));

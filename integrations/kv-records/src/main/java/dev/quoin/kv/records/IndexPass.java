@@ -246,7 +246,7 @@ final class IndexPass<V> {
     if (isOutOfDate(draft, list, progress)) {
       return null;
     }
-    Bytes lastId = read.get(read.size() - 1).id;
+    Bytes lastId = read.getLast().id;
     List<Rewrite<V>> rewrites = new ArrayList<>();
     for (StoredRow<V> row : rows) {
       rewrites.add(new Rewrite<>(row, indexer.rewrite(draft, row, row, key -> List.of())));

@@ -149,7 +149,7 @@ final class IndexSearch<V> {
       List<Entry> entries = page.entries();
       if (!readRows(entries, isListValid)) {
         return false;
-      } else if (!entries.isEmpty() && endsBy(entries.get(entries.size() - 1))) {
+      } else if (!entries.isEmpty() && endsBy(entries.getLast())) {
         return true;
       }
       Scan next = page.next();

@@ -109,9 +109,7 @@ final class SpaceProbes {
       }
     }
     Bytes next =
-        entries.size() < RecordReads.BATCH
-            ? null
-            : KeyRange.after(entries.get(entries.size() - 1).key());
+        entries.size() < RecordReads.BATCH ? null : KeyRange.after(entries.getLast().key());
     if (position == null) {
       first = marked.isEmpty() ? next : layout.slotKey(marked.get(0));
     }

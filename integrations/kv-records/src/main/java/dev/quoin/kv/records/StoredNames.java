@@ -78,7 +78,7 @@ final class StoredNames {
               .filter(Objects::nonNull)
               .findFirst()
               .orElse(null);
-      Bytes next = KeyRange.after(entries.get(entries.size() - 1).key());
+      Bytes next = KeyRange.after(entries.getLast().key());
       if (found != null) {
         names.add(found.name);
         next = requireNonNull(KeyRange.prefix(found.prefix).to());

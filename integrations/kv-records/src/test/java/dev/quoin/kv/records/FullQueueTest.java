@@ -133,7 +133,7 @@ class FullQueueTest {
 
     private Application newApplication() {
       applications.add(new Application(cluster));
-      return applications.get(applications.size() - 1);
+      return applications.getLast();
     }
 
     private WorkQueue<String> jobs(Application application) {

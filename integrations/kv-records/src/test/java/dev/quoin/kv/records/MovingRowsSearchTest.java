@@ -87,7 +87,7 @@ class MovingRowsSearchTest {
       while (isEditing) {
         int key = writer + WRITERS * random.nextInt(states.size() / WRITERS);
         List<State> own = states.get(key);
-        State previous = own.get(own.size() - 1);
+        State previous = own.getLast();
         State next = new State(key, order());
         own.add(next);
         if (edited.update((long) key, old -> next.row.value()).isPresent()) {
@@ -173,7 +173,7 @@ class MovingRowsSearchTest {
           row ->
               matches(row)
                   && (previous == null || order.compare(row, previous) > 0)
-                  && (isEnd || order.compare(row, rows.get(rows.size() - 1)) <= 0);
+                  && (isEnd || order.compare(row, rows.getLast()) <= 0);
       assertThat(rows).isSortedAccordingTo(order).allMatch(belongs);
       rows.forEach(row -> assertThat(valuesSince(start, row.key())).contains(row));
       assertThat(rows.stream().map(Row::key))
@@ -204,7 +204,7 @@ class MovingRowsSearchTest {
       assertThat(left).doesNotContainAnyElementsOf(keysThatAlways(start, Run::matches));
       for (long key = 0; key < states.size(); key++) {
         List<State> own = states.get((int) key);
-        assertThat(left.contains(key) || matches(own.get(own.size() - 1).row))
+        assertThat(left.contains(key) || matches(own.getLast().row))
             .as("row %s is left, or matched when it was deleted", key)
             .isTrue();
       }

@@ -174,7 +174,7 @@ class RecurringTaskTest {
           "a second occurrence", () -> runs.size() > 1 && secondsBetween(0, runs.size() - 1) > 0);
       assertThat(secondsBetween(0, runs.size() - 1)).isEqualTo(5);
       assertThat(runs.get(runs.size() - 2).attempt()).isGreaterThan(25);
-      assertThat(runs.get(runs.size() - 1).attempt()).isEqualTo(1);
+      assertThat(runs.getLast().attempt()).isEqualTo(1);
     }
 
     @Test

@@ -73,7 +73,7 @@ final class CallBatch extends StagedCall implements Reply {
       List<BatchedCall> calls, Batching batching, Interceptor next, Platform platform) {
     List<CallBatch> batches = new ArrayList<>();
     for (BatchedCall call : calls) {
-      if (batches.isEmpty() || !batches.get(batches.size() - 1).offer(call)) {
+      if (batches.isEmpty() || !batches.getLast().offer(call)) {
         CallBatch batch = new CallBatch(batching, next, call, platform);
         batch.offer(call);
         batches.add(batch);

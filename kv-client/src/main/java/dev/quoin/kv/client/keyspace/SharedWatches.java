@@ -164,8 +164,7 @@ public final class SharedWatches implements Interceptor {
      * ends at the replica's position.
      */
     private static boolean mayBeTruncated(Part part) {
-      return !part.changes().isEmpty()
-          && part.changes().get(part.changes().size() - 1).position() == part.position();
+      return !part.changes().isEmpty() && part.changes().getLast().position() == part.position();
     }
 
     void pollAgain() {

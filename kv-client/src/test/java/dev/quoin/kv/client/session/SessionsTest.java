@@ -309,7 +309,7 @@ class SessionsTest {
     for (Attempt first : ATTEMPTS) {
       for (Attempt second : ATTEMPTS) {
         for (Attempt third : ATTEMPTS) {
-          failWith(List.of(first, second, third, ATTEMPTS.get(ATTEMPTS.size() - 1)));
+          failWith(List.of(first, second, third, ATTEMPTS.getLast()));
         }
       }
     }

@@ -19,16 +19,20 @@ public final class Lifespan {
   private Lifespan() {}
 
   public static long of(Expiry expiry) {
-    if (expiry instanceof Expiry.After after) {
-      Duration time = after.time().compareTo(MAX_DURATION) < 0 ? after.time() : MAX_DURATION;
-      return -time.plusNanos(999_999).toMillis();
-    } else if (expiry instanceof Expiry.At at) {
-      long maxMillis = MAX_DURATION.toMillis();
-      return at.moment().getEpochSecond() > maxMillis / 1_000
-          ? maxMillis
-          : at.moment().getEpochSecond() <= 0 ? 1 : Math.max(1, at.moment().toEpochMilli());
-    }
-    return expiry instanceof Expiry.Kept ? KEPT : ValueHeader.NEVER;
+    return switch (expiry) {
+      case Expiry.Never _ -> ValueHeader.NEVER;
+      case Expiry.Kept _ -> KEPT;
+      case Expiry.After after -> {
+        Duration time = after.time().compareTo(MAX_DURATION) < 0 ? after.time() : MAX_DURATION;
+        yield -time.plusNanos(999_999).toMillis();
+      }
+      case Expiry.At at -> {
+        long maxMillis = MAX_DURATION.toMillis();
+        yield at.moment().getEpochSecond() > maxMillis / 1_000
+            ? maxMillis
+            : at.moment().getEpochSecond() <= 0 ? 1 : Math.max(1, at.moment().toEpochMilli());
+      }
+    };
   }
 
   /** Returns the expiry that {@link #of} encodes as the given lifespan. */

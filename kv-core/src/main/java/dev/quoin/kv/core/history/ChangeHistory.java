@@ -435,7 +435,7 @@ public final class ChangeHistory {
         throw gone(from, begin);
       }
       more = collect(from, found);
-      reached = more ? found.get(found.size() - 1).changed().position() : Math.max(from, end);
+      reached = more ? found.getLast().changed().position() : Math.max(from, end);
     }
     return new Export.Changes(
         found.stream().map(change -> change.toRow(group)).toList(), reached, more);

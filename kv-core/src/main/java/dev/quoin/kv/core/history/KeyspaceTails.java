@@ -99,7 +99,7 @@ final class KeyspaceTails {
     shrink(tail, Math.max(0, MAX_TAIL_BYTES - more));
     if (more > MAX_TAIL_BYTES) {
       // A busy keyspace, whose next eviction would discard any copies.
-      tail.begin = changes.get(changes.size() - 1).changed().position();
+      tail.begin = changes.getLast().changed().position();
     } else {
       changes.forEach(change -> tail.changes.add(change.detached()));
       tail.bytes += more;

@@ -12,7 +12,18 @@ import org.jspecify.annotations.Nullable;
  * on the index and timestamp of its log entry. Keyspaces are identified by number, and times are
  * hybrid logical times unless their name says milliseconds.
  */
-public interface Command {
+public sealed interface Command
+    permits Operation,
+        Command.Traced,
+        Command.RegisterSession,
+        Command.ExpireSessions,
+        Command.RemoveExpired,
+        Command.RemoveStale,
+        Command.Evict,
+        Command.Purge,
+        Command.Advance,
+        Command.SplitStep,
+        Command.TwoPhase {
   /** Writes the command's type number and fields. */
   void encode(BinaryWriter out);
 

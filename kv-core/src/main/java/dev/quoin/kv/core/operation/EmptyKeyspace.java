@@ -34,11 +34,11 @@ public final class EmptyKeyspace {
   /** Returns the result of a write that does not create the keyspace, such as a delete. */
   public static Result write(Request request) {
     checkKeys(request);
-    return switch (RequestType.of(request)) {
-      case UPDATE -> new Result.Updated(null, 0);
-      case WRITE_ALL -> WriteAllOperation.noneExecuted((Request.WriteAll) request);
-      case DELETE ->
-          ((Request.Delete) request).options().expectedVersion() == null
+    return switch (request) {
+      case Request.Update _ -> new Result.Updated(null, 0);
+      case Request.WriteAll all -> WriteAllOperation.noneExecuted(all);
+      case Request.Delete delete ->
+          delete.options().expectedVersion() == null
               ? new Result.Deleted(0, false)
               : new Result.ConditionFailed(null);
       default -> new Result.Deleted(0, false);

@@ -191,7 +191,7 @@ public record KeyspaceReader(
         boolean isFull =
             entry != null && (bytes >= scan.pageBytes() || entries.size() == maxEntries);
         if (isFull || (examinedBytes >= maxExaminedBytes && !entries.isEmpty())) {
-          Bytes last = entries.get(entries.size() - 1).key();
+          Bytes last = entries.getLast().key();
           return new Page(entries, scan.after(last, entries.size()));
         }
         examinedBytes += key.length() + stored.length();

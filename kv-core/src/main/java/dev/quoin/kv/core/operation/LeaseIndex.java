@@ -216,7 +216,7 @@ public final class LeaseIndex {
         view.remove(INDEX, member);
       }
     }
-    return members.size() < PRUNED_PER_RENEWAL ? Bytes.EMPTY : members.get(members.size() - 1);
+    return members.size() < PRUNED_PER_RENEWAL ? Bytes.EMPTY : members.getLast();
   }
 
   private static long release(LeaseOperation command, WriteView view) {

@@ -8,7 +8,6 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.ExpiryRead;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Objects;
 import java.util.function.Function;
@@ -19,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  * factory {@code of}), its log encoding, the keys that it reads and writes, and its execution.
  * Embedded stores and replicas run the same class.
  */
-public interface Operation extends Command {
+public sealed interface Operation extends Command
+    permits Operation.OnKey,
+        BatchOperation,
+        DeleteRangeOperation,
+        TransactOperation,
+        WriteAllOperation {
   /** The operations and their numbers in the log. A number is never reused. */
   enum Type {
     PUT(1, PutOperation::decode),
@@ -74,7 +78,15 @@ public interface Operation extends Command {
   }
 
   /** An operation on one key. Only these may be the steps of a transaction. */
-  interface OnKey extends Operation {
+  sealed interface OnKey extends Operation
+      permits AppendOperation,
+          DeleteOperation,
+          ExpireOperation,
+          IncrementOperation,
+          LeaseOperation,
+          PutOperation,
+          ReadExpiryOperation,
+          ReadOperation {
     int keyspace();
 
     Bytes key();
@@ -93,13 +105,11 @@ public interface Operation extends Command {
    */
   static Operation of(KeyspaceRoute keyspace, Request write, int rangeLimit) {
     Operation operation =
-        switch (RequestType.of(write)) {
-          case BATCH -> BatchOperation.of(keyspace, (Request.Batch) write);
-          case WRITE_ALL ->
-              WriteAllOperation.of(keyspace, (Request.WriteAll) write, (part, valid) -> true);
-          case DELETE_RANGE ->
-              new DeleteRangeOperation(
-                  keyspace.number(), ((Request.DeleteRange) write).range(), rangeLimit, true);
+        switch (write) {
+          case Request.Batch batch -> BatchOperation.of(keyspace, batch);
+          case Request.WriteAll all -> WriteAllOperation.of(keyspace, all, (part, valid) -> true);
+          case Request.DeleteRange deletion ->
+              new DeleteRangeOperation(keyspace.number(), deletion.range(), rangeLimit, true);
           default -> step(keyspace, write);
         };
     if (operation.type() == Type.LEASE) {
@@ -113,24 +123,24 @@ public interface Operation extends Command {
   static OnKey step(KeyspaceRoute keyspace, Request step) {
     Bytes key = Objects.requireNonNull(step.key(), "key");
     KeyspaceLimits.checkKey(keyspace, key);
-    return switch (RequestType.of(step)) {
-      case GET -> new ReadOperation(keyspace.number(), key);
-      case PUT -> PutOperation.of(keyspace, (Request.Put) step);
-      case DELETE -> DeleteOperation.of(keyspace, (Request.Delete) step);
-      case UPDATE -> edit(keyspace, key, ((Request.Update) step).edit());
+    return switch (step) {
+      case Request.Get _ -> new ReadOperation(keyspace.number(), key);
+      case Request.Put put -> PutOperation.of(keyspace, put);
+      case Request.Delete delete -> DeleteOperation.of(keyspace, delete);
+      case Request.Update update -> edit(keyspace, key, update.edit());
       default -> throw new IllegalArgumentException("not a single-key operation: " + step);
     };
   }
 
   private static OnKey edit(KeyspaceRoute keyspace, Bytes key, Edit edit) {
-    return switch (Edit.Type.of(edit)) {
-      case INCREMENT -> IncrementOperation.of(keyspace, key, (Edit.Increment) edit);
-      case APPEND -> AppendOperation.of(keyspace, key, (Edit.Append) edit);
-      case EXPIRE ->
+    return switch (edit) {
+      case Edit.Increment increment -> IncrementOperation.of(keyspace, key, increment);
+      case Edit.Append append -> AppendOperation.of(keyspace, key, append);
+      case Edit.Expire expire ->
           edit.equals(ExpiryRead.EDIT)
               ? new ReadExpiryOperation(keyspace.number(), key)
-              : ExpireOperation.of(keyspace, key, (Edit.Expire) edit);
-      case LEASE -> new LeaseOperation(keyspace.number(), key, (Edit.Lease) edit);
+              : ExpireOperation.of(keyspace, key, expire);
+      case Edit.Lease lease -> new LeaseOperation(keyspace.number(), key, lease);
     };
   }
 

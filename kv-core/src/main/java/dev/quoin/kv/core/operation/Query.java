@@ -59,16 +59,13 @@ public sealed interface Query
 
   /** Returns the query of a read request without validating it. */
   static Query of(int keyspace, Request read) {
-    return switch (RequestType.of(read)) {
-      case GET -> new Get(keyspace, ((Request.Get) read).key());
-      case GET_EXPIRY -> new GetExpiry(keyspace, ((Request.GetExpiry) read).key());
-      case LOAD -> new Load(keyspace, ((Request.Load) read).key());
-      case GET_ALL -> new GetAll(keyspace, ((Request.GetAll) read).keys());
-      case SCAN ->
-          new ReadPage(
-              keyspace, ((Request.Scan) read).scan(), ((Request.Scan) read).withExpiries());
-      case COUNT ->
-          new Count(keyspace, ((Request.Count) read).range(), ((Request.Count) read).withBytes());
+    return switch (read) {
+      case Request.Get get -> new Get(keyspace, get.key());
+      case Request.GetExpiry getExpiry -> new GetExpiry(keyspace, getExpiry.key());
+      case Request.Load load -> new Load(keyspace, load.key());
+      case Request.GetAll getAll -> new GetAll(keyspace, getAll.keys());
+      case Request.Scan scan -> new ReadPage(keyspace, scan.scan(), scan.withExpiries());
+      case Request.Count count -> new Count(keyspace, count.range(), count.withBytes());
       default -> throw new IllegalArgumentException("not a read of entries: " + read);
     };
   }

@@ -6,7 +6,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,9 +149,9 @@ public sealed interface Result {
 
     @Override
     public Response toResponse(Request request) {
-      return switch (RequestType.of(request)) {
-        case TRANSACT -> toTransactResponse((Request.Transact) request);
-        case WRITE_ALL -> WriteAllOperation.respond((Request.WriteAll) request, results);
+      return switch (request) {
+        case Request.Transact transaction -> toTransactResponse(transaction);
+        case Request.WriteAll all -> WriteAllOperation.respond(all, results);
         default -> Response.Done.INSTANCE;
       };
     }

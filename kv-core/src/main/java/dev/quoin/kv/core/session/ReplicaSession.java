@@ -184,7 +184,7 @@ final class ReplicaSession {
     Bytes key = key(slot);
     Bytes record = MetaRecord.seal(key, out.finish());
     records.writeSession(key, record);
-    long last = added.isEmpty() ? 0 : added.get(added.size() - 1).sequence();
+    long last = added.isEmpty() ? 0 : added.getLast().sequence();
     if (slot == slots.size()) {
       slots.add(last);
     } else {

@@ -49,7 +49,7 @@ public record PagedCount(String keyspace, long keys, @Nullable KeyRange rest) {
     List<Entry> entries = page.entries();
     KeyRange next = null;
     if (page.more() || entries.size() == PAGE_KEYS) {
-      Bytes last = entries.get(entries.size() - 1).key();
+      Bytes last = entries.getLast().key();
       next = new KeyRange(KeyRange.after(last), Objects.requireNonNull(rest).to());
     }
     return new PagedCount(keyspace, keys + entries.size(), next);

@@ -146,8 +146,7 @@ public final class SnapshotView implements ReadView {
         (Response.Page) read(new Request.Scan(keyspace, scan.with(ReadOptions.DEFAULT), 1));
     List<Entry> entries = page.entries();
     return new Page(
-        entries,
-        page.more() ? scan.after(entries.get(entries.size() - 1).key(), entries.size()) : null);
+        entries, page.more() ? scan.after(entries.getLast().key(), entries.size()) : null);
   }
 
   /** Checks each entry, so that a stream that escapes fails even if it has only one page. */

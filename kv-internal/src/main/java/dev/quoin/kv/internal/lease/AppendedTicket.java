@@ -119,7 +119,7 @@ final class AppendedTicket extends OwnedTicket {
         List<Entry> tail, @Nullable Entry counter, List<Check> further) {
       boolean isFree = tail.size() < queue.permits();
       KeyRange whole = KeyRange.prefix(queue.prefix());
-      KeyRange seen = isFree ? whole : new KeyRange(tail.get(tail.size() - 1).key(), whole.to());
+      KeyRange seen = isFree ? whole : new KeyRange(tail.getLast().key(), whole.to());
       List<Check> checks = new ArrayList<>(further);
       checks.add(
           new Check.Unchanged(

@@ -105,10 +105,10 @@ final class SequencedTicket extends OwnedTicket {
       ahead.removeIf(each -> !precedes(each, own));
     }
     if (ahead.size() >= queue.permits()) {
-      Bytes last = ahead.get(ahead.size() - 1).key();
+      Bytes last = ahead.getLast().key();
       span = KeyRange.of(queue.prefix(), KeyRange.after(isAbove(last) ? last : key()));
       if (ahead.stream().anyMatch(each -> isAbove(each.key()) && !isSequenced(each))) {
-        return leaveToJoinAbove(found.get(found.size() - 1).key());
+        return leaveToJoinAbove(found.getLast().key());
       }
     }
     ahead.sort(

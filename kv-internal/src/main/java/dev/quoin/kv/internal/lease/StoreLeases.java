@@ -182,7 +182,7 @@ final class StoreLeases {
   }
 
   private static long lastNumber(Response.Transacted done) {
-    return ((Response.Updated) done.responses().get(done.responses().size() - 1)).number();
+    return ((Response.Updated) done.responses().getLast()).number();
   }
 
   /**

@@ -59,7 +59,7 @@ final class RunningTransaction implements Transaction {
   private record Added(List<Long> deltas) implements Change {
     Added plus(long delta) {
       List<Long> all = new ArrayList<>(deltas);
-      long last = all.get(all.size() - 1);
+      long last = all.getLast();
       if (delta > 0 ? last > Long.MAX_VALUE - delta : last < Long.MIN_VALUE - delta) {
         all.add(delta);
       } else {
@@ -445,7 +445,7 @@ final class RunningTransaction implements Transaction {
     if (entries.size() < scan.limit()) {
       return range;
     }
-    Bytes last = entries.get(entries.size() - 1).key();
+    Bytes last = entries.getLast().key();
     return scan.isReverse()
         ? new KeyRange(last, range.to())
         : new KeyRange(range.from(), KeyRange.after(last));

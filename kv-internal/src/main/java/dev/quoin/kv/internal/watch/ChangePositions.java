@@ -22,7 +22,7 @@ public final class ChangePositions {
     for (Response.Changes.Part part : response.parts()) {
       List<Response.Changed> changes = part.changes();
       if (!changes.isEmpty()) {
-        long last = changes.get(changes.size() - 1).position();
+        long last = changes.getLast().position();
         shown = shown.with(part.group(), last >>> OFFSET_BITS);
       }
     }

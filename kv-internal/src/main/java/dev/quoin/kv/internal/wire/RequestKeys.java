@@ -24,15 +24,14 @@ public final class RequestKeys {
 
   /** Returns the number of keys, ranges, checks and parts that a request lists. */
   public static int count(Request request) {
-    return switch (RequestType.of(request)) {
-      case GET_ALL -> ((Request.GetAll) request).keys().size();
-      case BATCH -> ((Request.Batch) request).batch().writes().size();
-      case MANY, WRITE_ALL -> RequestType.parts(request).size();
-      case OPEN_SNAPSHOT -> ((Request.OpenSnapshot) request).parts().size();
-      case REVALIDATE -> ((Request.Revalidate) request).ranges().size();
-      case READ_SNAPSHOT -> count(((Request.ReadSnapshot) request).read());
-      case TRANSACT -> {
-        Request.Transact transact = (Request.Transact) request;
+    return switch (request) {
+      case Request.GetAll getAll -> getAll.keys().size();
+      case Request.Batch batch -> batch.batch().writes().size();
+      case Request.Many _, Request.WriteAll _ -> RequestType.parts(request).size();
+      case Request.OpenSnapshot open -> open.parts().size();
+      case Request.Revalidate revalidate -> revalidate.ranges().size();
+      case Request.ReadSnapshot read -> count(read.read());
+      case Request.Transact transact -> {
         yield transact.checks().size() + transact.then().size() + transact.otherwise().size();
       }
       default -> 0;

@@ -33,26 +33,37 @@ public final class ResponseSize {
   }
 
   private long bytes(Response response) {
-    if (response instanceof Response.Found found) {
-      Entry entry = found.entry();
-      return entry == null ? 0 : bytes(entry);
-    } else if (response instanceof Response.Loaded loaded) {
-      Entry entry = loaded.entry();
-      return entry == null ? 0 : bytes(entry);
-    } else if (response instanceof Response.Invalidated invalidated) {
-      return invalidated.keys().stream().mapToLong(key -> overheadBytes + key.length()).sum();
-    } else if (response instanceof Response.Many many) {
-      return bytesOfAll(many.responses());
-    } else if (response instanceof Response.Transacted transacted) {
-      return bytesOfAll(transacted.responses());
-    } else if (response instanceof Response.Entries entries) {
-      return bytes(entries.entries());
-    } else if (response instanceof Response.Page page) {
-      return bytes(page.entries());
-    } else if (response instanceof Response.Changes changes) {
-      return bytes(changes);
-    }
-    return response instanceof Response.Seen seen ? bytes(seen.response()) : 0;
+    return switch (response) {
+      case Response.Found found -> bytes(found.entry());
+      case Response.Loaded loaded -> bytes(loaded.entry());
+      case Response.Invalidated invalidated ->
+          invalidated.keys().stream().mapToLong(key -> overheadBytes + key.length()).sum();
+      case Response.Many many -> bytesOfAll(many.responses());
+      case Response.Transacted transacted -> bytesOfAll(transacted.responses());
+      case Response.Entries entries -> bytes(entries.entries());
+      case Response.Page page -> bytes(page.entries());
+      case Response.Changes changes -> bytes(changes);
+      case Response.Seen seen -> bytes(seen.response());
+      case Response.Done _,
+          Response.Described _,
+          Response.Names _,
+          Response.Lifetime _,
+          Response.Updated _,
+          Response.Written _,
+          Response.ConditionFailed _,
+          Response.Counted _,
+          Response.Defined _,
+          Response.Removed _,
+          Response.Mapped _,
+          Response.Moved _,
+          Response.Replicas _,
+          Response.Told _,
+          Response.Bounded _,
+          Response.SnapshotOpened _,
+          Response.Exported _,
+          Response.Failed _ ->
+          0;
+    };
   }
 
   private long bytesOfAll(List<Response> parts) {
@@ -89,7 +100,7 @@ public final class ResponseSize {
     return sum;
   }
 
-  private long bytes(Entry entry) {
-    return overheadBytes + entry.key().length() + entry.value().length();
+  private long bytes(@Nullable Entry entry) {
+    return entry == null ? 0 : overheadBytes + entry.key().length() + entry.value().length();
   }
 }

@@ -145,8 +145,8 @@ final class AuditLog implements AutoCloseable {
     if (file == null || response instanceof Response.Moved) {
       return;
     }
-    switch (RequestType.of(request)) {
-      case MANY, WRITE_ALL -> {
+    switch (request) {
+      case Request.Many _, Request.WriteAll _ -> {
         List<Request> parts = RequestType.parts(request);
         Origin partOrigin = origin;
         for (int i = 0; i < parts.size(); i++) {
@@ -163,9 +163,9 @@ final class AuditLog implements AutoCloseable {
           partOrigin = parts.get(i).isWrite() ? partOrigin.next() : partOrigin;
         }
       }
-      case READ_SNAPSHOT -> record(((Request.ReadSnapshot) request).read(), response, origin);
-      case TRANSACT ->
-          keysByKeyspace((Request.Transact) request, response)
+      case Request.ReadSnapshot read -> record(read.read(), response, origin);
+      case Request.Transact transaction ->
+          keysByKeyspace(transaction, response)
               .forEach((keyspace, keys) -> {
                 Map<String, Object> fields = commonFields(request, keyspace, origin);
                 addKeys(keys, SHOWN_KEYS, fields);

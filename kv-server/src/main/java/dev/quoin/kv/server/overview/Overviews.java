@@ -149,8 +149,7 @@ public final class Overviews implements AutoCloseable {
         return;
       }
       List<Overview.Traffic> nodeTraffic = sum.of(List.of(report.steps()));
-      Overview.Traffic latest =
-          nodeTraffic.isEmpty() ? null : nodeTraffic.get(nodeTraffic.size() - 1);
+      Overview.Traffic latest = nodeTraffic.isEmpty() ? null : nodeTraffic.getLast();
       nodes.add(new Overview.Node(name, state, "", report.facts(), latest));
       steps.add(report.steps());
       report.slowest().forEach(call -> slowest.add(call.at(name)));

@@ -37,7 +37,7 @@ record TrafficSum(List<Long> boundNanos) {
   }
 
   private static long last(List<Step> steps) {
-    return steps.isEmpty() ? 0 : steps.get(steps.size() - 1).number();
+    return steps.isEmpty() ? 0 : steps.getLast().number();
   }
 
   private Traffic sum(List<Step> steps) {
@@ -77,6 +77,6 @@ record TrafficSum(List<Long> boundNanos) {
       }
       below += buckets[i];
     }
-    return all == 0 ? 0 : boundNanos.get(boundNanos.size() - 1);
+    return all == 0 ? 0 : boundNanos.getLast();
   }
 }

@@ -154,7 +154,7 @@ public final class FakeResponder implements Responder {
       if (failure != null) {
         throw failure;
       }
-      return answers.get(answers.size() - 1);
+      return answers.getLast();
     }
   }
 

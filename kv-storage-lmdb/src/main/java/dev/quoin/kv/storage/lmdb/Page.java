@@ -117,7 +117,7 @@ final class Page {
   /** Reads an overflowing value, passing each of its pages and that page's part to {@code sink}. */
   void readOverflow(int index, BiConsumer<Page, Bytes> sink) {
     long end = HEADER_BYTES + valueBytes(index);
-    long pages = (end + meta.pageBytes() - 1) / meta.pageBytes();
+    long pages = Math.ceilDiv(end, meta.pageBytes());
     Page first = new Page(file, meta, content.getLong(checked(valueOffset(index), Long.BYTES)));
     if (nodeFlags(index) != OVERFLOW_VALUE
         || !first.hasOwnNumber()

@@ -84,7 +84,7 @@ class BackgroundCompactionTest implements StorageListener {
     disks.forEach(FaultyFiles::heal);
     assertThat(engines)
         .filteredOn(BackgroundCompactionTest::isSorted)
-        .containsExactly(engines.get(engines.size() - 1));
+        .containsExactly(engines.getLast());
     time.runAll();
     assertThat(engines).as("after the retries").allMatch(BackgroundCompactionTest::isSorted);
   }

@@ -93,7 +93,7 @@ class DamagedLogTest {
       EngineFixture.open(disk, listener).close();
       List<Path> cuts = cuts(disk);
       assertThat(cuts).hasSize(Math.min(crash, 4));
-      Path newest = cuts.get(cuts.size() - 1);
+      Path newest = cuts.getLast();
       assertThat(text(disk, newest)).contains("value-2.", "value-199.");
       assertThat(hints).last().asString().contains(newest.toString());
     }

@@ -278,7 +278,7 @@ class SavedIndexTest {
       for (int at = 0; at < intact.length; at += 2_999) {
         wrong.add(Arrays.copyOf(intact, at));
         wrong.add(intact.clone());
-        wrong.get(wrong.size() - 1)[at] ^= 1;
+        wrong.getLast()[at] ^= 1;
       }
       for (byte[] content : wrong) {
         CrashableFiles found = disk.snapshot();

@@ -147,8 +147,7 @@ final class RocksOpener {
     List<Path> logs = WriteAheadLogs.list(files, options.directory());
     SyncMarker.Content content =
         kept == null
-            ? new SyncMarker.Content(
-                WriteAheadLogs.number(logs.get(logs.size() - 1)), latest + 1, latest)
+            ? new SyncMarker.Content(WriteAheadLogs.number(logs.getLast()), latest + 1, latest)
             : new SyncMarker.Content(kept.log(), kept.start(), latest);
     return database
         .natives()
@@ -176,7 +175,7 @@ final class RocksOpener {
       }
       String damage = options.directory().resolve(Manifest.CURRENT) + " names no manifest";
       report(options, all.size() == 1 ? Damage.harmless(damage) : Damage.lost(null, null, damage));
-      return all.get(all.size() - 1);
+      return all.getLast();
     }
     if (Manifest.hasDamagedByte(files, current)) {
       report(options, Damage.harmless(current + " has a damaged byte"));

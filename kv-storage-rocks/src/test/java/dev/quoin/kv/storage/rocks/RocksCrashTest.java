@@ -35,7 +35,7 @@ class RocksCrashTest {
       List<Bytes> a = keys(engine, engine.table("a"));
       assertThat(keys(engine, engine.table("b"))).isEqualTo(a);
       assertThat(a).hasSizeGreaterThanOrEqualTo(acknowledged + 1);
-      assertThat(a.get(a.size() - 1)).isEqualTo(key(a.size() - 1));
+      assertThat(a.getLast()).isEqualTo(key(a.size() - 1));
       engine.verify();
     }
   }
@@ -48,7 +48,7 @@ class RocksCrashTest {
       List<Bytes> a = keys(engine, engine.table("a"));
       assertThat(keys(engine, engine.table("b"))).isEqualTo(a);
       assertThat(a).hasSizeGreaterThanOrEqualTo(flushed + 1);
-      assertThat(a.get(a.size() - 1)).isEqualTo(key(a.size() - 1));
+      assertThat(a.getLast()).isEqualTo(key(a.size() - 1));
     }
   }
 

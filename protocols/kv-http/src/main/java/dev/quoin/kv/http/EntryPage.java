@@ -48,7 +48,7 @@ final class EntryPage {
     List<Entry> read = page.entries();
     List<Entry> shown = read.subList(0, Math.min(limit, read.size()));
     boolean hasMore = !shown.isEmpty() && (page.more() || read.size() > limit);
-    Scan rest = hasMore ? scan.after(shown.get(shown.size() - 1).key(), shown.size()) : null;
+    Scan rest = hasMore ? scan.after(shown.getLast().key(), shown.size()) : null;
     return HttpReply.json(
         HttpResponseStatus.OK,
         HttpReply.JSON,

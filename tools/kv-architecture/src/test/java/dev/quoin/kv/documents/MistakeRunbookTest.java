@@ -112,7 +112,7 @@ final class MistakeRunbookTest {
     List<String> moments = MOMENT.matcher(asked.text()).results().map(at -> at.group(1)).toList();
     assertThat(moments).as(asked.text()).hasSize(isEmbedded ? 1 : 2);
 
-    succeed(remaining.remove().replaceFirst("\\S+Z$", moments.get(moments.size() - 1)));
+    succeed(remaining.remove().replaceFirst("\\S+Z$", moments.getLast()));
 
     String listTasks = remaining.remove();
     String loadInPlace = remaining.remove();

@@ -146,7 +146,7 @@ class ExhaustedNodeTest {
 
   private Process startOld() throws IOException {
     processes.add(Release.SIXTH.runWith(FLAGS, OldNode.class, log(), config().toString()));
-    return processes.get(processes.size() - 1);
+    return processes.getLast();
   }
 
   private void startCurrent() throws Exception {

@@ -136,7 +136,7 @@ class RemoteCommandsTest {
     Path expiring = Files.writeString(directory.resolve("sessions.json"), session);
     List<String> embedded = session(file, expiring, "--data", directory.resolve("embedded"));
     assertThat(embedded).contains("count --prefix key -> 0 3000\n", "get none -> 1 ");
-    assertThat(embedded.get(embedded.size() - 1)).endsWith(session);
+    assertThat(embedded.getLast()).endsWith(session);
     try (Node first = TestNodes.standaloneWithGrpc(directory.resolve("first"));
         Node second = TestNodes.standaloneWithGrpc(directory.resolve("second"))) {
       String netty = first.endpoints().get("main").toString();

@@ -295,7 +295,7 @@ class ChartTest {
         .last()
         .extracting(VolumeMount::getMountPath)
         .isEqualTo("/secrets/jwks");
-    var volume = chart.pod().getVolumes().get(chart.pod().getVolumes().size() - 1);
+    var volume = chart.pod().getVolumes().getLast();
     assertThat(
             kind.equals("secret")
                 ? volume.getSecret().getSecretName()

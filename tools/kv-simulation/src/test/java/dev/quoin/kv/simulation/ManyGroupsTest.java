@@ -61,7 +61,7 @@ class ManyGroupsTest {
       for (long group : lists.groups()) {
         List<String> words = wordsOf(group);
         for (String node : cluster.nodes()) {
-          assertThat(lists.awaitWord(node, group, words.get(words.size() - 1))).isEqualTo(words);
+          assertThat(lists.awaitWord(node, group, words.getLast())).isEqualTo(words);
         }
       }
     }

@@ -305,7 +305,7 @@ abstract class LogCrashTck extends LogSuite {
     log.sync();
     reopen();
     assertThat(all(log, 0)).as("records after reopening on a full disk").isEqualTo(records);
-    log.dropBefore(records.get(records.size() - 1).position());
+    log.dropBefore(records.getLast().position());
     records = all(log, 0);
     files.heal();
     records.add(new StoredRecord(append(log, record(100)), record(100)));

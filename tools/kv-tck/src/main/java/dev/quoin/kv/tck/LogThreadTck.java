@@ -195,7 +195,7 @@ abstract class LogThreadTck extends LogSuite {
   void callsRacingWithCloseSucceedOrFailWithAClosedError() {
     for (int round = 0; round < Seeds.rounds(10); round++) {
       List<StoredRecord> records = appendAll(0, 50);
-      long position = records.get(records.size() - 1).position();
+      long position = records.getLast().position();
       LogCursor cursor = log.cursor(0);
       List<Workers.Work> calls =
           List.of(

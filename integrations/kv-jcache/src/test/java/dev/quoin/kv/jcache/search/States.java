@@ -13,7 +13,7 @@ final class States<T> {
   private final List<Optional<T>> allowed = new ArrayList<>(List.of(Optional.empty()));
 
   Optional<T> current() {
-    return allowed.get(allowed.size() - 1);
+    return allowed.getLast();
   }
 
   /** Records the key's state, and returns whether it has changed. */

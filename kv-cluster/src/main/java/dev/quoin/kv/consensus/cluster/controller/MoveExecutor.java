@@ -182,18 +182,19 @@ final class MoveExecutor {
             member.self(),
             member.members(),
             member.voters());
-    if (step instanceof MoveStep.AddLearner addLearner) {
-      progress.step = ignoreFailure(member.consensus().addLearner(addLearner.node()));
-    } else if (step instanceof MoveStep.Promote promote) {
-      progress.step = ignoreFailure(member.consensus().addVoter(promote.node()));
-    } else if (step instanceof MoveStep.RemoveMember removal) {
-      progress.step = ignoreFailure(member.consensus().remove(removal.node()));
-    } else if (step instanceof MoveStep.StepDown) {
-      progress.step = ignoreFailure(member.refresh().thenCompose(done -> handOver(member)));
-    } else if (step instanceof MoveStep.Report report) {
-      progress.step = submit(new FinishStep(move.group(), report.stage()));
-    } else if (step instanceof MoveStep.Abandon) {
-      progress.step = submit(new AbandonMove(move.group()));
+    switch (step) {
+      case MoveStep.AddLearner addLearner ->
+          progress.step = ignoreFailure(member.consensus().addLearner(addLearner.node()));
+      case MoveStep.Promote promote ->
+          progress.step = ignoreFailure(member.consensus().addVoter(promote.node()));
+      case MoveStep.RemoveMember removal ->
+          progress.step = ignoreFailure(member.consensus().remove(removal.node()));
+      case MoveStep.StepDown _ ->
+          progress.step = ignoreFailure(member.refresh().thenCompose(_ -> handOver(member)));
+      case MoveStep.Report report ->
+          progress.step = submit(new FinishStep(move.group(), report.stage()));
+      case MoveStep.Abandon _ -> progress.step = submit(new AbandonMove(move.group()));
+      case MoveStep.Await _ -> {}
     }
   }
 

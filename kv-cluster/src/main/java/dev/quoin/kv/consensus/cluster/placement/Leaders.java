@@ -87,7 +87,7 @@ public final class Leaders {
     byLoad.sort(Comparator.comparingInt(this::load).reversed());
     Chain shortest = null;
     for (String start : byLoad) {
-      if (load(start) - 2 < load(byLoad.get(byLoad.size() - 1))) {
+      if (load(start) - 2 < load(byLoad.getLast())) {
         break;
       }
       Chain chain = chain(start);

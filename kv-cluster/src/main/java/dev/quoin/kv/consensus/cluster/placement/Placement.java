@@ -165,7 +165,7 @@ public final class Placement {
   /** Adds a replica on the first preferred node below its share, or else the least loaded. */
   private void add(Slot slot) {
     Loads pool = loads(slot);
-    int share = (pool.groups * slot.wanted + usable.size() - 1) / usable.size();
+    int share = Math.ceilDiv(pool.groups * slot.wanted, usable.size());
     String chosen = null;
     for (String node : slot.preferences) {
       if (fits(slot, null, node)) {

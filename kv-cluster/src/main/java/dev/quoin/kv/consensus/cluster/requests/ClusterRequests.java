@@ -269,59 +269,57 @@ public final class ClusterRequests implements RequestService {
                   ? answer(routing.withMap(shards.map()), request)
                   : completed(Answer.ofAbsentKeyspace(request)));
     }
-    return switch (type) {
-      case REVALIDATE -> watches.revalidate(routing, (Request.Revalidate) request);
-      case GET, GET_EXPIRY, LOAD -> readKey(routing, request);
-      case TRANSACT -> transact(routing, (Request.Transact) request);
-      case WATCH -> watches.watch(routing, (Request.Watch) request);
-      case GET_ALL ->
+    return switch (request) {
+      case Request.Revalidate revalidate -> watches.revalidate(routing, revalidate);
+      case Request.Get _, Request.GetExpiry _, Request.Load _ -> readKey(routing, request);
+      case Request.Transact transaction -> transact(routing, transaction);
+      case Request.Watch watch -> watches.watch(routing, watch);
+      case Request.GetAll getAll ->
           routing.isSerial()
-              ? atomicReads.getAll(routing, (Request.GetAll) request)
-              : multiShard.getAll(routing, (Request.GetAll) request);
-      case COUNT -> multiShard.count(routing, (Request.Count) request);
-      case DELETE_RANGE -> rangeDeletions.step(routing, (Request.DeleteRange) request);
-      case OPEN_SESSION -> sessions.open(routing, (Request.OpenSession) request);
-      case CREATE_POOL -> {
+              ? atomicReads.getAll(routing, getAll)
+              : multiShard.getAll(routing, getAll);
+      case Request.Count count -> multiShard.count(routing, count);
+      case Request.DeleteRange deletion -> rangeDeletions.step(routing, deletion);
+      case Request.OpenSession open -> sessions.open(routing, open);
+      case Request.CreatePool create -> {
         shards.checkFeatures(request);
-        yield catalog.createPool(routing, (Request.CreatePool) request);
+        yield catalog.createPool(routing, create);
       }
-      case CREATE_KEYSPACE -> catalog.create(routing, (Request.CreateKeyspace) request);
-      case DROP_KEYSPACE -> drops.drop(routing, (Request.DropKeyspace) request);
-      case CHANGE_NODE -> catalog.changeNode(routing, (Request.ChangeNode) request);
-      case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
-      case ADMINISTER -> administer(routing, (Request.Administer) request);
-      case GET_KEYSPACE ->
+      case Request.CreateKeyspace create -> catalog.create(routing, create);
+      case Request.DropKeyspace drop -> drops.drop(routing, drop);
+      case Request.ChangeNode change -> catalog.changeNode(routing, change);
+      case Request.FinishUpgrade _ -> catalog.finishUpgrade(routing);
+      case Request.Administer administration -> administer(routing, administration);
+      case Request.GetKeyspace get ->
           cluster
               .catchUp(routing.deadlineNanos())
               .thenApply(current -> {
                 shards.checkFeatures(request);
-                return catalog.definition((Request.GetKeyspace) request);
+                return catalog.definition(get);
               });
-      case GET_CAPACITY ->
+      case Request.GetCapacity get ->
+          cluster.catchUp(routing.deadlineNanos()).thenApply(current -> catalog.capacity(get));
+      case Request.SetCapacity set ->
           cluster
               .catchUp(routing.deadlineNanos())
-              .thenApply(current -> catalog.capacity((Request.GetCapacity) request));
-      case SET_CAPACITY ->
-          cluster
-              .catchUp(routing.deadlineNanos())
-              .thenCompose(current -> setCapacity(routing, (Request.SetCapacity) request));
-      case OPEN_SNAPSHOT -> snapshots.open(routing, (Request.OpenSnapshot) request);
-      case READ_SNAPSHOT -> snapshots.read(routing, (Request.ReadSnapshot) request);
-      case CLOSE_SNAPSHOT -> completed(snapshots.close(routing, (Request.CloseSnapshot) request));
-      case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
-      case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
-      case PUT,
-          UPDATE,
-          DELETE,
-          BATCH,
-          WRITE_ALL,
-          MANY,
-          PING,
-          DESCRIBE,
-          LIST_REPLICAS,
-          SCAN,
-          GET_OVERVIEW,
-          EXPORT ->
+              .thenCompose(current -> setCapacity(routing, set));
+      case Request.OpenSnapshot open -> snapshots.open(routing, open);
+      case Request.ReadSnapshot read -> snapshots.read(routing, read);
+      case Request.CloseSnapshot close -> completed(snapshots.close(routing, close));
+      case Request.GetShardMap get -> completed(catalog.map(routing, get));
+      case Request.ListKeyspaces _ -> completed(CatalogOperations.keyspaces(routing));
+      case Request.Put _,
+          Request.Update _,
+          Request.Delete _,
+          Request.Batch _,
+          Request.WriteAll _,
+          Request.Many _,
+          Request.Ping _,
+          Request.Describe _,
+          Request.ListReplicas _,
+          Request.Scan _,
+          Request.GetOverview _,
+          Request.Export _ ->
           throw new IllegalStateException(type.label() + " must be handled before this point");
     };
   }

@@ -15,7 +15,6 @@ import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -182,10 +181,10 @@ final class ClusterSnapshots {
             ReadToken.NOTHING,
             new RoutingContext.Snapshot(
                 SnapshotQuery.Id.of(token, routing.context()), token.time()));
-    return switch (RequestType.of(read)) {
-      case GET_ALL -> multiShard.getAll(pinned, (Request.GetAll) read);
-      case COUNT -> multiShard.count(pinned, (Request.Count) read);
-      case SCAN -> new MergedPages(shards, pinned, (Request.Scan) read, executor).first();
+    return switch (read) {
+      case Request.GetAll getAll -> multiShard.getAll(pinned, getAll);
+      case Request.Count count -> multiShard.count(pinned, count);
+      case Request.Scan scan -> new MergedPages(shards, pinned, scan, executor).first();
       default ->
           shards.read(
               pinned,

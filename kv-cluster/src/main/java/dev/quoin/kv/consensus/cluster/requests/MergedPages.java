@@ -217,7 +217,7 @@ final class MergedPages implements RequestService.Pages {
     Bytes end = null;
     for (Response.Page part : parts) {
       if (part.more()) {
-        Bytes last = part.entries().get(part.entries().size() - 1).key();
+        Bytes last = part.entries().getLast().key();
         end = end == null || order.compare(last, end) < 0 ? last : end;
       }
     }
@@ -245,7 +245,7 @@ final class MergedPages implements RequestService.Pages {
     if (page.isEmpty()) {
       return;
     }
-    Bytes last = page.get(page.size() - 1).key();
+    Bytes last = page.getLast().key();
     for (int i = 0; i < shares.length; i++) {
       long contributed =
           parts.get(i).entries().stream()

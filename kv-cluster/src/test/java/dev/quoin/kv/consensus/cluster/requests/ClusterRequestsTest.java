@@ -264,7 +264,7 @@ class ClusterRequestsTest {
       }
       fixture.call(context, get);
       List<FakeShard.Read> reads = fixture.shardOf("default", "a").reads;
-      FakeShard.Read last = reads.get(reads.size() - 1);
+      FakeShard.Read last = reads.getLast();
       assertThat(last.consistency()).isEqualTo(consistency);
       assertThat(last.seen()).isEqualTo(3);
     }

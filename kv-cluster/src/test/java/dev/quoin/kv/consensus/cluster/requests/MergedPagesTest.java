@@ -88,7 +88,7 @@ class MergedPagesTest {
     List<Response.Page> pages = pages(Scan.all().pageBytes(41_000));
     assertThat(pages).hasSizeBetween(3, 6);
     assertThat(pages.get(0).more()).isTrue();
-    assertThat(pages.get(pages.size() - 1).more()).isFalse();
+    assertThat(pages.getLast().more()).isFalse();
   }
 
   @Test

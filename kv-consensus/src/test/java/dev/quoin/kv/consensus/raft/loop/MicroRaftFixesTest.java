@@ -269,7 +269,7 @@ class MicroRaftFixesTest {
 
   private static long previous(IsolatedReplica leader) {
     List<AppendEntriesRequest> requests = leader.take(AppendEntriesRequest.class);
-    return requests.get(requests.size() - 1).getPreviousLogIndex();
+    return requests.getLast().getPreviousLogIndex();
   }
 
   /** Relays messages until the follower has caught up, and returns the number of rejections. */

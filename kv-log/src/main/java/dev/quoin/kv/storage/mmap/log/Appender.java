@@ -58,7 +58,7 @@ final class Appender {
     this.listener = options.listener();
     this.clock = options.platform().clock();
     this.watermark = watermark;
-    this.tail = recovered.files().get(recovered.files().size() - 1);
+    this.tail = recovered.files().getLast();
     this.end = recovered.end();
     this.written = end;
     this.buffer = ByteBuffer.allocateDirect(Math.min(BUFFER_BYTES, options.fileBytes()));

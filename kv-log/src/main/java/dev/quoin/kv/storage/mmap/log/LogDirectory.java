@@ -140,7 +140,7 @@ final class LogDirectory {
     long wanted = found.isEmpty() ? first : found.lastKey();
     while (true) {
       LogFile file = found.get(wanted);
-      boolean follows = chain.isEmpty() || chain.get(chain.size() - 1).header.previous() == wanted;
+      boolean follows = chain.isEmpty() || chain.getLast().header.previous() == wanted;
       if (file == null || !follows) {
         throw KvException.notApplied(
             ErrorCode.DAMAGED, path.resolve(nameOf(wanted, "log")) + " is missing");

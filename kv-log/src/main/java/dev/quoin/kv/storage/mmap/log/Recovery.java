@@ -61,7 +61,7 @@ final class Recovery {
         return endAt(i, end);
       }
     }
-    LogFile last = chain.get(chain.size() - 1);
+    LogFile last = chain.getLast();
     throw damaged(last, last.end(), "the next log file is missing");
   }
 

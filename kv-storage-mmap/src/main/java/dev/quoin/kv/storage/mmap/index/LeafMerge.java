@@ -121,7 +121,7 @@ final class LeafMerge {
 
   private List<Leaf> split(Leaf old) {
     List<Leaf> leaves = new ArrayList<>();
-    int parts = size <= Leaf.CAPACITY ? Math.min(size, 1) : (size + FILL - 1) / FILL;
+    int parts = size <= Leaf.CAPACITY ? Math.min(size, 1) : Math.ceilDiv(size, FILL);
     for (int part = 0; part < parts; part++) {
       int from = (int) ((long) size * part / parts);
       int to = (int) ((long) size * (part + 1) / parts);

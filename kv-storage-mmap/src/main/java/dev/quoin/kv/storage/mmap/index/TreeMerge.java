@@ -138,7 +138,7 @@ public final class TreeMerge {
   /** Groups the nodes of a row under new inner nodes, and returns that parent level. */
   private static Row pack(Row row) {
     int count = row.nodes.size();
-    int parts = (count + Inner.FANOUT - 1) / Inner.FANOUT;
+    int parts = Math.ceilDiv(count, Inner.FANOUT);
     Row above = new Row();
     for (int part = 0; part < parts; part++) {
       int from = (int) ((long) count * part / parts);

@@ -61,7 +61,7 @@ public final class CompactionOutput {
   }
 
   private Segment last() {
-    return segments.get(segments.size() - 1);
+    return segments.getLast();
   }
 
   private void flush() throws IOException {

@@ -79,7 +79,7 @@ public final class CutTails {
             .map(file -> file.getFileName().toString())
             .filter(NAME.asMatchPredicate())
             .toList();
-    long number = older.isEmpty() ? 1 : Long.parseLong(older.get(older.size() - 1), 0, 10, 10) + 1;
+    long number = older.isEmpty() ? 1 : Long.parseLong(older.getLast(), 0, 10, 10) + 1;
     Path kept = directory.resolve(String.format(Locale.ROOT, "%010d.cut", number));
     // If this fails, the engine deletes the partial file along with its other orphans.
     Path partial = directory.resolve("cut.new");

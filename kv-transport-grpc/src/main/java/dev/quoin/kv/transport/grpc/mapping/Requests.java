@@ -7,7 +7,6 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.transport.grpc.v1.BatchRequest;
 import dev.quoin.kv.transport.grpc.v1.CountRequest;
 import dev.quoin.kv.transport.grpc.v1.DeleteRangeRequest;
@@ -226,10 +225,10 @@ final class Requests {
 
   static ManyRequest.Operation.Builder operation(Request part) {
     ManyRequest.Operation.Builder sent = ManyRequest.Operation.newBuilder();
-    return switch (RequestType.of(part)) {
-      case GET -> sent.setGet(get((Request.Get) part));
-      case PUT -> sent.setPut(put((Request.Put) part));
-      case UPDATE -> sent.setUpdate(Updates.update((Request.Update) part));
+    return switch (part) {
+      case Request.Get get -> sent.setGet(get(get));
+      case Request.Put put -> sent.setPut(put(put));
+      case Request.Update update -> sent.setUpdate(Updates.update(update));
       default -> sent.setDelete(delete((Request.Delete) part));
     };
   }

@@ -1,7 +1,6 @@
 package dev.quoin.kv.transport.grpc.mapping;
 
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.grpc.v1.CloseSnapshotRequest;
 import dev.quoin.kv.transport.grpc.v1.CloseSnapshotResponse;
@@ -76,10 +75,10 @@ final class SnapshotMethods {
     ReadSnapshotRequest.Builder sent =
         ReadSnapshotRequest.newBuilder().setSnapshot(Values.bytes(request.snapshot()));
     Request read = request.read();
-    return switch (RequestType.of(read)) {
-      case GET_ALL -> sent.setGetAll(Requests.getAll((Request.GetAll) read));
-      case GET_EXPIRY -> sent.setGetExpiry(Updates.getExpiry((Request.GetExpiry) read));
-      case SCAN -> sent.setScan(Requests.scan((Request.Scan) read));
+    return switch (read) {
+      case Request.GetAll getAll -> sent.setGetAll(Requests.getAll(getAll));
+      case Request.GetExpiry getExpiry -> sent.setGetExpiry(Updates.getExpiry(getExpiry));
+      case Request.Scan scan -> sent.setScan(Requests.scan(scan));
       default -> sent.setCount(Requests.count((Request.Count) read));
     };
   }

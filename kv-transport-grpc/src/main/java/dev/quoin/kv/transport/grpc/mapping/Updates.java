@@ -18,12 +18,11 @@ final class Updates {
 
   static Expiry expiry(dev.quoin.kv.Expiry expiry) {
     Expiry.Builder sent = Expiry.newBuilder();
-    if (expiry instanceof dev.quoin.kv.Expiry.After after) {
-      sent.setAfterMillis(after.millis());
-    } else if (expiry instanceof dev.quoin.kv.Expiry.At at) {
-      sent.setAtMillis(at.epochMillis());
-    } else if (expiry instanceof dev.quoin.kv.Expiry.Kept) {
-      sent.setKept(true);
+    switch (expiry) {
+      case dev.quoin.kv.Expiry.Never _ -> {}
+      case dev.quoin.kv.Expiry.Kept _ -> sent.setKept(true);
+      case dev.quoin.kv.Expiry.After after -> sent.setAfterMillis(after.millis());
+      case dev.quoin.kv.Expiry.At at -> sent.setAtMillis(at.epochMillis());
     }
     return sent.build();
   }
@@ -55,16 +54,14 @@ final class Updates {
                 request.keyspace(), UpdateRequest.newBuilder(), UpdateRequest.Builder::setKeyspace)
             .setKey(Values.bytes(request.key()));
     Edit edit = request.edit();
-    return switch (Edit.Type.of(edit)) {
-      case INCREMENT -> sent.setIncrement(((Edit.Increment) edit).delta());
-      case APPEND -> sent.setAppend(Values.bytes(((Edit.Append) edit).suffix()));
-      case EXPIRE -> {
-        Edit.Expire expire = (Edit.Expire) edit;
+    return switch (edit) {
+      case Edit.Increment increment -> sent.setIncrement(increment.delta());
+      case Edit.Append append -> sent.setAppend(Values.bytes(append.suffix()));
+      case Edit.Expire expire -> {
         yield sent.setExpire(
             Expire.newBuilder().setExpiry(expiry(expire.expiry())).setWhen(when(expire.when())));
       }
-      case LEASE -> {
-        Edit.Lease lease = (Edit.Lease) edit;
+      case Edit.Lease lease -> {
         yield sent.setLease(
             UpdateRequest.Lease.newBuilder()
                 .setActionValue(lease.action().number())

@@ -90,7 +90,7 @@ final class WatchTest {
         WatchResponse message = stream.next();
         seen.addAll(message.getChangesList());
         token = message.getToken();
-        assertThat(seen.get(seen.size() - 1).getToken()).isEqualTo(token);
+        assertThat(seen.getLast().getToken()).isEqualTo(token);
       }
       assertThat(seen.get(0).getKey()).isEqualTo(utf8("k1"));
       assertThat(seen.get(0).getTimeMillis()).isEqualTo(7);

@@ -144,17 +144,19 @@ final class UpdateCodec {
 
   /** Returns the two-bit tag of an expiry. */
   static int tag(Expiry expiry) {
-    if (expiry instanceof Expiry.Never) {
-      return NEVER;
-    }
-    return expiry instanceof Expiry.Kept ? KEPT : expiry instanceof Expiry.After ? AFTER : AT;
+    return switch (expiry) {
+      case Expiry.Never _ -> NEVER;
+      case Expiry.Kept _ -> KEPT;
+      case Expiry.After _ -> AFTER;
+      case Expiry.At _ -> AT;
+    };
   }
 
   static void writeValue(FrameWriter out, Expiry expiry) {
-    if (expiry instanceof Expiry.After after) {
-      out.varLong(after.millis());
-    } else if (expiry instanceof Expiry.At at) {
-      out.fixedLong(at.epochMillis());
+    switch (expiry) {
+      case Expiry.Never _, Expiry.Kept _ -> {}
+      case Expiry.After after -> out.varLong(after.millis());
+      case Expiry.At at -> out.fixedLong(at.epochMillis());
     }
   }
 

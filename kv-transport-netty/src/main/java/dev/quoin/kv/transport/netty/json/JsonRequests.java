@@ -280,7 +280,7 @@ final class JsonRequests {
       JsonReplies.entries(out, entries, begun);
       Scan rest =
           page.more() && !entries.isEmpty()
-              ? scan.after(entries.get(entries.size() - 1).key(), entries.size())
+              ? scan.after(entries.getLast().key(), entries.size())
               : null;
       if (rest == null) {
         JsonReplies.endEntries(out);

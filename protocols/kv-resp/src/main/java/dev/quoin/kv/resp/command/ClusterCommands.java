@@ -273,7 +273,7 @@ final class ClusterCommands {
           long count =
               before + entries.stream().filter(entry -> KeySlot.of(entry.key()) == slot).count();
           if (page.more() || entries.size() >= ScanCommand.MAX_KEYS) {
-            Bytes last = entries.get(entries.size() - 1).key();
+            Bytes last = entries.getLast().key();
             return countKeys(keyspace, slot, new KeyRange(KeyRange.after(last), null), count);
           }
           RespWriter.integer(out, count);

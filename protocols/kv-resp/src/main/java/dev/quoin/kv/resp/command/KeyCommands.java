@@ -272,7 +272,7 @@ final class KeyCommands {
               return null;
             }
             if (page.more() || entries.size() >= ScanCommand.MAX_KEYS) {
-              Bytes last = entries.get(entries.size() - 1).key();
+              Bytes last = entries.getLast().key();
               return page(new KeyRange(KeyRange.after(last), range.to()));
             }
             session.collected.release(session.id);

@@ -67,8 +67,7 @@ final class ScanCommand {
   private void reply(Response.Page page, long count, ByteBuf out) {
     List<Entry> entries = page.entries();
     boolean more = !entries.isEmpty() && (page.more() || entries.size() >= count);
-    long next =
-        more ? session.cursors.advance(options.cursor(), entries.get(entries.size() - 1).key()) : 0;
+    long next = more ? session.cursors.advance(options.cursor(), entries.getLast().key()) : 0;
     List<Bytes> keys =
         entries.stream()
             .filter(entry ->

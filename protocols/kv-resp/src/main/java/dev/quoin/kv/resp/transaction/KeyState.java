@@ -65,11 +65,11 @@ record KeyState(@Nullable Bytes value, long expiresAtMillis) {
   }
 
   private long end(Expiry expiry, long nowMillis) {
-    if (expiry instanceof Expiry.At at) {
-      return at.epochMillis();
-    } else if (expiry instanceof Expiry.After after) {
-      return nowMillis + Math.min(after.millis(), NEVER - nowMillis);
-    }
-    return expiry instanceof Expiry.Kept ? expiresAtMillis : NEVER;
+    return switch (expiry) {
+      case Expiry.Never _ -> NEVER;
+      case Expiry.Kept _ -> expiresAtMillis;
+      case Expiry.After after -> nowMillis + Math.min(after.millis(), NEVER - nowMillis);
+      case Expiry.At at -> at.epochMillis();
+    };
   }
 }

@@ -302,7 +302,7 @@ final class TransactionCommandsTest {
 
     assertThat(ask("MULTI|SET a " + large + "|EXPIRE a 60|STRLEN a|EXEC|"))
         .endsWith("*3|+OK|:1|:30000|");
-    Request.Transact sent = (Request.Transact) node.requests().get(node.requests().size() - 1);
+    Request.Transact sent = (Request.Transact) node.requests().getLast();
     assertThat(sent.then()).hasSize(2).allMatch(Request::isWrite);
   }
 

@@ -49,7 +49,7 @@ final class SvgChart {
         summary.lines().stream().filter(line -> !line.ranking().isEmpty()).toList();
     int panelHeight = PANEL_HEADER + summary.contenders().size() * STEP + GAP;
     int width = COLUMNS * (PANEL_WIDTH + GAP) + GAP;
-    int height = TITLE + GAP + (lines.size() + COLUMNS - 1) / COLUMNS * panelHeight;
+    int height = TITLE + GAP + Math.ceilDiv(lines.size(), COLUMNS) * panelHeight;
     String title = "Storage engines: " + conditions;
     StringBuilder svg = new StringBuilder();
     svg.append(

@@ -89,7 +89,7 @@ final class Deployment implements AutoCloseable {
 
   /** Runs a load and returns its rate in calls per second. */
   double measure(Probe.Load load, double seconds) throws IOException {
-    ChildProcess probe = processes.get(processes.size() - 1);
+    ChildProcess probe = processes.getLast();
     probe.writeLine(load + " " + (long) (seconds * 1e9));
     return Double.parseDouble(readReply(probe, seconds));
   }

@@ -44,7 +44,7 @@ final class FaultLog {
 
   /** Records the latency of a completed call. */
   synchronized void recordCall(String call, long nanos) {
-    Fault last = all.get(all.size() - 1);
+    Fault last = all.getLast();
     long millis = nanos / 1_000_000;
     if (millis > last.slowestMillis) {
       last.slowestMillis = millis;

@@ -37,7 +37,7 @@ final class Nemesis implements AutoCloseable {
       LocalCluster cluster, @Nullable SmallDisk disk, SplittableRandom random, FaultLog faultLog) {
     this.cluster = cluster;
     this.nodes = cluster.nodes();
-    this.last = nodes.get(nodes.size() - 1);
+    this.last = nodes.getLast();
     this.links = new PeerProxies(nodes);
     this.disk = disk;
     this.random = random;

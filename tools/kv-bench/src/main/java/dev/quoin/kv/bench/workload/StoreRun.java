@@ -109,7 +109,7 @@ public final class StoreRun {
       Phase.Totals batches =
           new Phase(1, Math.max(1, trial.chunk() / BATCH), plan.capNanos())
               .run(
-                  (data.entries() + BATCH - 1) / BATCH,
+                  Math.ceilDiv(data.entries(), BATCH),
                   t -> Calls.batches(store, data, ledger, BATCH, order));
       emitVerified(Row.BATCH, flushed(store, batches.result(BATCH, 0)), store, ledger);
     }

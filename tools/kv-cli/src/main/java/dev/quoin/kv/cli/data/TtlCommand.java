@@ -59,7 +59,7 @@ public final class TtlCommand extends KeyCommand {
     Optional<Instant> end = keyspace.expiry(key);
     if (end.isPresent()) {
       long left = end.get().toEpochMilli() - Platform.system().clock().wallMillis();
-      long seconds = Math.max(0, (left + MILLIS - 1) / MILLIS);
+      long seconds = Math.max(0, Math.ceilDiv(left, MILLIS));
       printer().result(Long.toString(seconds), Map.of("seconds", seconds, "expires", end.get()));
       return 0;
     }

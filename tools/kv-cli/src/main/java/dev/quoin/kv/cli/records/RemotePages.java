@@ -61,8 +61,7 @@ final class RemotePages {
             Futures.join(nodes.apply(new Request.Scan(keyspace, scan, 1, withExpiries)));
     List<Entry> entries = page.entries();
     return new Page(
-        entries,
-        page.more() ? scan.after(entries.get(entries.size() - 1).key(), entries.size()) : null);
+        entries, page.more() ? scan.after(entries.getLast().key(), entries.size()) : null);
   }
 
   /** Adds the entries that still exist to {@code found}, with their expiries. */

@@ -53,7 +53,7 @@ public final class RestoreChecks {
         return;
       }
       List<Backups.Window> intact = verify(location.copy(), world);
-      Instant horizon = listed.get(listed.size() - 1).last().minus(promised);
+      Instant horizon = listed.getLast().last().minus(promised);
       // The nodes learn of damage only when they next read or list the files.
       restored.addAll(hasDamage ? List.of() : reported);
       for (Instant moment : restored.tailSet(horizon)) {

@@ -120,7 +120,7 @@ final class RepairDrill {
         damaged.add(damage(cluster.node(step == first ? victim : other)));
         if (random.nextInt(4) > 0) {
           // Committing is enough. The damaged replica may find out only after a restart.
-          removeEntry(damaged.get(damaged.size() - 1), random.nextBoolean() ? victim : null, other);
+          removeEntry(damaged.getLast(), random.nextBoolean() ? victim : null, other);
         }
       }
       disturb(victim, other);

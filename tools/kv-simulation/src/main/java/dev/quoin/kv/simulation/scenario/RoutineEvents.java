@@ -282,7 +282,7 @@ final class RoutineEvents {
     pools.forEach(pool -> disturb(() -> split(pool)));
     if (random.nextBoolean()) {
       createPool();
-      create(pools.get(pools.size() - 1), randomRule());
+      create(pools.getLast(), randomRule());
     }
   }
 

@@ -56,7 +56,7 @@ final class ShownVersions implements CallObserver {
     }
     List<Shown> all = shownBy(request, response).toList();
     if (!all.isEmpty()) {
-      Shown shown = all.get(all.size() - 1);
+      Shown shown = all.getLast();
       world.time().execute(() -> readAfter(request, shown));
     }
   }

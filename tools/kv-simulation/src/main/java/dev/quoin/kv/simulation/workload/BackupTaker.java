@@ -121,7 +121,7 @@ public final class BackupTaker implements Workload {
 
   @Override
   public void check(Map<Bytes, Bytes> contents) {
-    Map<Bytes, Long> last = taken.get(taken.size() - 1).written();
+    Map<Bytes, Long> last = taken.getLast().written();
     compare("the last backup", last.keySet(), contents.keySet().stream().filter(Replayer::isOwn));
     for (Taken each : taken) {
       compare(

@@ -87,7 +87,7 @@ final class CacheClient extends ClientLoop {
     ShardMap map = cluster.shardMap();
     int shards = map.shards(map.keyspace(KEYSPACE), KeyRange.all()).size();
     // Each shard's share is rounded up.
-    int limit = (capacity + shards - 1) / shards * shards;
+    int limit = Math.ceilDiv(capacity, shards) * shards;
     awaitContents(
         "the cache to shrink to " + limit + " entries",
         KEYSPACE,

@@ -97,7 +97,7 @@ public enum MembershipChange {
   /** Lets the last node join and drains another, in either order. */
   static void exchange(ClusterDriver cluster, String drained) {
     SplittableRandom random = cluster.world().random().split();
-    join(cluster, cluster.nodes().get(cluster.nodes().size() - 1), random);
+    join(cluster, cluster.nodes().getLast(), random);
     cluster.after(
         random.nextInt(MAX_START_MILLIS), () -> change(cluster, new DrainNode(drained, false)));
   }

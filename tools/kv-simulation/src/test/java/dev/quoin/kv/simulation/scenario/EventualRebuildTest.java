@@ -87,7 +87,7 @@ class EventualRebuildTest {
                 .engine()
                 .decorate(engine -> {
                   engines.add(new BadBlock(engine));
-                  return engines.get(engines.size() - 1);
+                  return engines.getLast();
                 }));
     ClusterDriver cluster = EventualDrill.start(options, 1, seed);
     cluster.client().keyspace(POOL).put(SHARED, utf8(PRECIOUS), STRONG);

@@ -66,7 +66,7 @@ final class RandomClient {
     if (choice == 0) {
       keyspace.getAll(both, consistency).forEach((each, entry) -> learn(each, entry.version()));
     } else if (choice == 1) {
-      KeyRange range = KeyRange.of(keys.get(0), KeyRange.after(keys.get(keys.size() - 1)));
+      KeyRange range = KeyRange.of(keys.get(0), KeyRange.after(keys.getLast()));
       keyspace.scan(Scan.range(range), keys, consistency);
     } else {
       Entry entry = keyspace.get(key, consistency);

@@ -110,8 +110,8 @@ public final class Model {
     Stored before = entries.remove(id);
     List<Bytes> previous =
         new ArrayList<>(replaced == null ? List.of() : List.of(replaced.value()));
-    if (!events.isEmpty() && events.get(events.size() - 1).isExpiry) {
-      Event expiry = events.get(events.size() - 1);
+    if (!events.isEmpty() && events.getLast().isExpiry) {
+      Event expiry = events.getLast();
       expiry.isOptional |= writes.stream().anyMatch(Optional::isPresent);
       expiry.mayBeDelete |= writes.contains(Optional.empty());
     }

@@ -151,12 +151,12 @@ public final class ModelDraft {
   }
 
   private End resolve(Id id, Expiry expiry) {
-    if (expiry instanceof Expiry.After after) {
-      return new End(nowMillis + after.time().toMillis(), null);
-    } else if (expiry instanceof Expiry.At at) {
-      return new End(at.moment().toEpochMilli(), null);
-    }
-    return expiry.equals(Expiry.KEPT) ? endOf(id) : End.NEVER;
+    return switch (expiry) {
+      case Expiry.Never _ -> End.NEVER;
+      case Expiry.Kept _ -> endOf(id);
+      case Expiry.After after -> new End(nowMillis + after.time().toMillis(), null);
+      case Expiry.At at -> new End(at.moment().toEpochMilli(), null);
+    };
   }
 
   /** Writes an entry, and returns its version. */

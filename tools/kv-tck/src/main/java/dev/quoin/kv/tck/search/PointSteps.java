@@ -110,12 +110,11 @@ final class PointSteps {
   }
 
   private static PutOptions expiring(PutOptions options, Expiry expiry) {
-    if (expiry instanceof Expiry.After after) {
-      return options.expiresAfter(after.time());
-    }
-    return expiry instanceof Expiry.At at
-        ? options.expiresAt(at.moment())
-        : options.expires(expiry);
+    return switch (expiry) {
+      case Expiry.Never _, Expiry.Kept _ -> options.expires(expiry);
+      case Expiry.After after -> options.expiresAfter(after.time());
+      case Expiry.At at -> options.expiresAt(at.moment());
+    };
   }
 
   private @Nullable Acknowledgement acknowledgement() {

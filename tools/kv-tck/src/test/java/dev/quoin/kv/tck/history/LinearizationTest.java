@@ -88,7 +88,7 @@ class LinearizationTest {
             .map(each -> (Read) each.call())
             .findFirst()
             .orElseThrow();
-    Operation last = operations.get(operations.size() - 1);
+    Operation last = operations.getLast();
     Operation stale = new Operation("x", last.key(), Long.MAX_VALUE - 2, Long.MAX_VALUE - 1, first);
     operations.add(stale);
     List<Violation> violations = violations(operations);

@@ -213,7 +213,7 @@ final class SingleCopyKv implements Kv {
       for (Entry entry : (scan.isReverse() ? entries.descendingMap() : entries).values()) {
         if (scan.range().contains(entry.key()) && page.size() < scan.limit()) {
           if (bytes >= scan.pageBytes()) {
-            Scan next = scan.after(page.get(page.size() - 1).key(), page.size());
+            Scan next = scan.after(page.getLast().key(), page.size());
             boolean gap = store.defect == Defect.SCANS_WITH_GAPS && store.hasFaultyNode();
             return new Page(gap ? page.subList(1, page.size()) : page, next);
           }

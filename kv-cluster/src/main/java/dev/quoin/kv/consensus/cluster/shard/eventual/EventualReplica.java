@@ -539,7 +539,7 @@ public final class EventualReplica implements AutoCloseable {
     }
     long[] winners = new long[all.size()];
     store.mergeAll(all, winners);
-    merged = unmerged.get(unmerged.size() - 1).index();
+    merged = unmerged.getLast().index();
     int next = 0;
     for (Logged entry : unmerged) {
       for (PendingWrites.Write write : entry.writes()) {

@@ -129,7 +129,7 @@ final class RangeDeleteStep {
       entries.forEach(
           it -> found.merge(it.key(), it.version(), (a, b) -> a.compareTo(b) > 0 ? a : b));
       if (!entries.isEmpty() && (page.more() || entries.size() == operation.limit())) {
-        Bytes last = entries.get(entries.size() - 1).key();
+        Bytes last = entries.getLast().key();
         listed = listed == null || last.compareTo(listed) < 0 ? last : listed;
       }
     }

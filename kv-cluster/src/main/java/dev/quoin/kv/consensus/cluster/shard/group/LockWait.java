@@ -121,7 +121,7 @@ final class LockWait {
     if (entries.isEmpty() || !(page.more() || entries.size() >= scan.limit())) {
       return scan.range();
     }
-    Bytes last = entries.get(entries.size() - 1).key();
+    Bytes last = entries.getLast().key();
     return scan.isReverse()
         ? new KeyRange(last, scan.range().to())
         : new KeyRange(scan.range().from(), KeyRange.after(last));

@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.core.operation.AppendOperation;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.PutOperation;
@@ -65,36 +66,55 @@ final class Growth {
 
   /** Adds a command. Both branches of a transaction count, because either may run. */
   private void add(Command command) {
-    if (command instanceof PutOperation put) {
-      addEntry(put.keyspace(), put.key(), put.value().length(), !put.changesOneRecord());
-    } else if (command instanceof Command.Traced traced) {
-      add(traced.command());
-    } else if (command instanceof WriteAllOperation all) {
-      all.forEach(this::add);
-    } else if (command instanceof BatchOperation batch) {
-      for (Batch.Write write : batch.writes()) {
-        if (write instanceof Batch.Put put) {
-          boolean expires = !put.expiry().equals(Expiry.NEVER);
-          addEntry(batch.keyspace(), put.key(), put.value().length(), expires);
+    switch (command) {
+      case PutOperation put ->
+          addEntry(put.keyspace(), put.key(), put.value().length(), !put.changesOneRecord());
+      case Command.Traced traced -> add(traced.command());
+      case WriteAllOperation all -> all.forEach(this::add);
+      case BatchOperation batch -> {
+        for (Batch.Write write : batch.writes()) {
+          if (write instanceof Batch.Put put) {
+            boolean expires = !put.expiry().equals(Expiry.NEVER);
+            addEntry(batch.keyspace(), put.key(), put.value().length(), expires);
+          }
         }
       }
-    } else if (command instanceof TransactOperation transaction) {
-      transaction.then().forEach(this::add);
-      transaction.otherwise().forEach(this::add);
-    } else if (command instanceof Command.Prepare prepare) {
-      prepare.steps().forEach(this::add);
-    } else if (command instanceof Command.Decide decide) {
-      decide.steps().forEach(this::add);
-    } else if (command instanceof Command.Fill) {
-      // A page waits for the one before it, so the margin below the limit covers what is in flight.
-      memoryBytes = diskBytes = 1;
-      memoryPriority = diskPriority = Priority.BACKGROUND;
-    } else if (command instanceof ExpireOperation expire) {
-      memoryBytes += MEMORY_BYTES_PER_KEY;
-      diskBytes += DISK_BYTES_PER_ENTRY + WriteCost.of(expire).bytes();
-    } else if (command instanceof Operation.OnKey edit && edit.addsData()) {
-      int valueBytes = edit instanceof AppendOperation append ? append.suffix().length() : 0;
-      addEntry(edit.keyspace(), edit.key(), valueBytes, !edit.changesOneRecord());
+      case TransactOperation transaction -> {
+        transaction.then().forEach(this::add);
+        transaction.otherwise().forEach(this::add);
+      }
+      case Command.Prepare prepare -> prepare.steps().forEach(this::add);
+      case Command.Decide decide -> decide.steps().forEach(this::add);
+      case Command.Fill _ -> {
+        // A page waits for the one before it, so the margin below the limit covers what is in
+        // flight.
+        memoryBytes = diskBytes = 1;
+        memoryPriority = diskPriority = Priority.BACKGROUND;
+      }
+      case ExpireOperation expire -> {
+        memoryBytes += MEMORY_BYTES_PER_KEY;
+        diskBytes += DISK_BYTES_PER_ENTRY + WriteCost.of(expire).bytes();
+      }
+      case Operation.OnKey edit -> {
+        if (edit.addsData()) {
+          int valueBytes = edit instanceof AppendOperation append ? append.suffix().length() : 0;
+          addEntry(edit.keyspace(), edit.key(), valueBytes, !edit.changesOneRecord());
+        }
+      }
+      case DeleteRangeOperation _,
+          Command.RegisterSession _,
+          Command.ExpireSessions _,
+          Command.RemoveExpired _,
+          Command.RemoveStale _,
+          Command.Evict _,
+          Command.Purge _,
+          Command.Advance _,
+          Command.SetRole _,
+          Command.ResumeFill _,
+          Command.Decline _,
+          Command.Abort _,
+          Command.Resolve _,
+          Command.Forget _ -> {}
     }
   }
 

@@ -700,40 +700,43 @@ public final class KeyspaceStateMachine {
   }
 
   private Result execute(Command command, long now, Overlay overlay) {
-    if (command instanceof Command.RegisterSession register) {
-      sessions.register(register.session(), now);
-      return new Result.Done();
-    } else if (command instanceof Command.ExpireSessions expire) {
-      return sessions.expire(expire.idleSince(), overlay);
-    } else if (command instanceof Command.RemoveExpired expired) {
-      return overlay.removeExpired(expired.from(), transactions);
-    } else if (command instanceof Command.RemoveStale stale) {
-      return overlay.removeStale(stale.records());
-    } else if (command instanceof Command.Evict evict) {
-      return overlay.evict(evict, transactions);
-    } else if (command instanceof Command.Advance) {
-      return new Result.Done();
-    } else if (command instanceof Command.Purge purge) {
-      purged.add(purge.keyspace());
-      overlay.mute();
-      tables.release(purge.keyspace());
-      Result result = execute(purge.removal(), now, overlay);
-      if (split.role().tracks() && result instanceof Result.Deleted deleted && !deleted.more()) {
-        purgedDuringSplit.add(purge.keyspace());
+    return switch (command) {
+      case Operation operation -> executeUnlessLocked(operation, now, overlay);
+      case Command.RegisterSession register -> {
+        sessions.register(register.session(), now);
+        yield new Result.Done();
       }
-      return result;
-    } else if (command instanceof Command.SplitStep step) {
-      return execute(step, overlay);
-    } else if (command instanceof Command.Prepare && split.role() == ShardRole.DRAINING) {
-      return new Result.Aborted();
-    } else if (command instanceof Command.TwoPhase part) {
-      return transactions.execute(part, now, overlay);
-    } else if (transactions.isLocked(command, now)) {
-      return command instanceof WriteAllOperation all
-          ? all.without(write -> transactions.isLocked(write, now)).execute(overlay)
-          : new Result.Locked();
+      case Command.ExpireSessions expire -> sessions.expire(expire.idleSince(), overlay);
+      case Command.RemoveExpired expired -> overlay.removeExpired(expired.from(), transactions);
+      case Command.RemoveStale stale -> overlay.removeStale(stale.records());
+      case Command.Evict evict -> overlay.evict(evict, transactions);
+      case Command.Advance _ -> new Result.Done();
+      case Command.Purge purge -> purge(purge, now, overlay);
+      case Command.SplitStep step -> execute(step, overlay);
+      case Command.Prepare _ when split.role() == ShardRole.DRAINING -> new Result.Aborted();
+      case Command.TwoPhase part -> transactions.execute(part, now, overlay);
+      case Command.Traced _ -> throw new IllegalArgumentException("a trace is not part of the log");
+    };
+  }
+
+  private Result executeUnlessLocked(Operation operation, long now, Overlay overlay) {
+    if (!transactions.isLocked(operation, now)) {
+      return operation.execute(overlay);
     }
-    return ((Operation) command).execute(overlay);
+    return operation instanceof WriteAllOperation all
+        ? all.without(write -> transactions.isLocked(write, now)).execute(overlay)
+        : new Result.Locked();
+  }
+
+  private Result purge(Command.Purge purge, long now, Overlay overlay) {
+    purged.add(purge.keyspace());
+    overlay.mute();
+    tables.release(purge.keyspace());
+    Result result = execute(purge.removal(), now, overlay);
+    if (split.role().tracks() && result instanceof Result.Deleted deleted && !deleted.more()) {
+      purgedDuringSplit.add(purge.keyspace());
+    }
+    return result;
   }
 
   private Result execute(Command.SplitStep step, Overlay overlay) {

@@ -105,7 +105,7 @@ class PeerCallsTest {
         ECHO,
         (from, request) -> {
           answers.add(new CompletableFuture<>());
-          return answers.get(answers.size() - 1);
+          return answers.getLast();
         });
     CompletableFuture<Bytes> late = pair.a.call("b", ECHO, HELLO, soon);
     CompletableFuture<Bytes> longTimeout =
@@ -206,7 +206,7 @@ class PeerCallsTest {
         ECHO,
         (from, request) -> {
           answers.add(new CompletableFuture<>());
-          return answers.get(answers.size() - 1);
+          return answers.getLast();
         });
     for (int i = 0; i < PeerCalls.MAX_CALLS; i++) {
       assertThat(pair.a.call("b", ECHO, HELLO, soon)).isNotDone();
@@ -221,7 +221,7 @@ class PeerCallsTest {
     answers.get(0).complete(HELLO);
     CompletableFuture<Bytes> served = pair.a.call("b", ECHO, HELLO, later);
     pair.time.run();
-    answers.get(answers.size() - 1).complete(HELLO);
+    answers.getLast().complete(HELLO);
     pair.time.run();
     assertThat(served).isCompletedWithValue(HELLO);
   }

@@ -223,7 +223,7 @@ class QueriesTest {
     try {
       for (int i = 0; i < 3_000; i++) {
         Response.Entries all = (Response.Entries) read(new Query.GetAll(KEYSPACE, keys));
-        Entry last = all.entries().get(all.entries().size() - 1);
+        Entry last = all.entries().getLast();
         assertThat(all.entries()).extracting(Entry::version).containsOnly(last.version());
         assertThat(machine.visibleIndex()).isGreaterThanOrEqualTo(last.version().index());
       }

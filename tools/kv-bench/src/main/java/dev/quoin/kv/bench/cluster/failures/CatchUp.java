@@ -26,7 +26,7 @@ record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<S
   /** Pauses the last node for {@code writeCount} writes, resumes it, and returns a summary. */
   String run(int clients, int writeCount, double seconds) throws IOException, InterruptedException {
     ClusterAdmin admin = store.client().admin();
-    String node = cluster.nodes().get(cluster.nodes().size() - 1);
+    String node = cluster.nodes().getLast();
     try (Runner.Running writes = runner.start(store, Operation.SET, clients, 1)) {
       writes.runFor(WARMUP_SECONDS);
       progress.accept("measuring write throughput before the pause");
