@@ -46,8 +46,12 @@ final class CurrentFeatures {
 
   /** The level must not rise further, because that would rule out a rollback. */
   static void awaitMinimumLevel(KvClient kv) throws Exception {
-    Awaits.until("the cluster raises its level", () -> level(kv) >= Feature.MIN_LEVEL);
-    assertThat(level(kv)).isEqualTo(Feature.MIN_LEVEL);
+    awaitLevel(kv, Feature.MIN_LEVEL);
+  }
+
+  static void awaitLevel(KvClient kv, int expected) throws Exception {
+    Awaits.until("the cluster reaches its level", () -> level(kv) >= expected);
+    assertThat(level(kv)).isEqualTo(expected);
   }
 
   static int level(KvClient kv) {

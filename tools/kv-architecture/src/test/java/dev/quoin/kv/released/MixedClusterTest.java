@@ -108,7 +108,6 @@ final class MixedClusterTest {
           .isEqualTo(Feature.LATEST_LEVEL);
       readOneShardAtOneInstant(kv);
       assertThat(TransferLoad.attemptsBesideACredit(kv)).isOne();
-      // The old client cannot parse this route, and must not get it in its shard map.
       kv.createKeyspace("readings", Route.tuple());
       exchange(keyspace, "beside-tuples-");
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
@@ -211,8 +210,7 @@ final class MixedClusterTest {
     }
     awaitLogins();
     try (KvClient kv = connect()) {
-      assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
-          .isEqualTo(Release.SIXTH.featureLevel);
+      await(kv, status -> status.canStop() && status.featureLevel() == Feature.MIN_LEVEL);
       Path output = directory.resolve("load.log");
       Process oldLoad =
           release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
@@ -221,7 +219,7 @@ final class MixedClusterTest {
         for (int node = 0; node < NODES; node++) {
           replaceNode(kv, load, node);
         }
-        await(kv, status -> status.featureLevel() == Feature.MIN_LEVEL);
+        assertThat(await(kv, UpgradeStatus::canFinish).featureLevel()).isEqualTo(Feature.MIN_LEVEL);
         replaceNode(kv, load, 0);
         useOtherFeatures(kv);
         end(oldLoad);

@@ -44,7 +44,8 @@ public enum Release {
   TENTH("ed063c60", 20),
   ELEVENTH("03319ae3", 20),
   TWELFTH("22d3d335", 21),
-  THIRTEENTH("85f17b771", 21);
+  THIRTEENTH("85f17b771", 21),
+  FOURTEENTH("f442bc0ef", 23);
 
   public static final Release LATEST = values()[values().length - 1];
 

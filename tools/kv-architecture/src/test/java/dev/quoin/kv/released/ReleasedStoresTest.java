@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -12,12 +13,15 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.examples.AesGcm;
 import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.spi.storage.TransformingEngine;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,10 +163,33 @@ final class ReleasedStoresTest {
           checkExpiries(restored.keyspace(name), dump);
         }
         CurrentFeatures.use(kv);
-        CurrentFeatures.awaitMinimumLevel(kv);
+        CurrentFeatures.awaitLevel(kv, Math.max(release.featureLevel, Feature.MIN_LEVEL));
+        if (release.compareTo(Release.FOURTEENTH) >= 0) {
+          checkTupleRoute(kv.keyspace("devices"));
+        }
       }
     } finally {
       nodes.parallelStream().forEach(Node::close);
+    }
+  }
+
+  /** A get finds an entry only on the shard that the route chooses today. */
+  private void checkTupleRoute(Keyspace devices) throws Exception {
+    assertThat(Release.dump(directory.resolve("cluster.devices.jsonl")))
+        .hasSize(120)
+        .allSatisfy((key, value) -> assertThat(devices.get(key).map(Entry::value)).contains(value));
+  }
+
+  @Test
+  void encryptedStoreOpensWithAllData() throws Exception {
+    Release.FOURTEENTH.unpack("encrypted", directory);
+    AesGcm cipher = new AesGcm(new SecretKeySpec(utf8("a".repeat(32)).toByteArray(), "AES"));
+    MmapEngine files = MmapEngine.open(MmapOptions.at(directory.resolve("encrypted")));
+    try (Kv kv = EmbeddedKv.open(new TransformingEngine(files, cipher))) {
+      assertThat(Release.contents(kv.keyspace("users")))
+          .hasSize(200)
+          .allSatisfy((key, value) ->
+              assertThat(value.toUtf8()).isEqualTo(key.toUtf8().replace("user", "name")));
     }
   }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** Reads the {@link SampleObjects} that preview 13 wrote on Java 17. */
+/** Reads the {@link SampleObjects} that preview 14 wrote on Java 17. */
 @Tag("compatibility")
 final class ReleasedObjectsTest {
   private static final Map<String, String> ZONED_KEYS =

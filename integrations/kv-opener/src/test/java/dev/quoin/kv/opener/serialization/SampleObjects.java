@@ -90,7 +90,7 @@ final class SampleObjects {
     return all;
   }
 
-  /** Returns the objects whose keys depended on the JDK in preview 13. */
+  /** Returns the objects whose keys depended on the JDK in preview 14. */
   static Map<String, Object> zoned() {
     GregorianCalendar calendar = new GregorianCalendar(berlin(), Locale.GERMANY);
     calendar.setTimeInMillis(TIME.toEpochMilli());
