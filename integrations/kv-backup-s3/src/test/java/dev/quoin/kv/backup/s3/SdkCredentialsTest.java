@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.backup.BackupTarget;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
@@ -130,7 +131,7 @@ class SdkCredentialsTest {
   @ParameterizedTest
   @EnumSource
   void s3RequestsFailOnlyWhileTheCredentialProviderDeniesAccess(Identity identity)
-      throws IOException {
+      throws Exception {
     use(identity);
     denies = true;
     try (BackupTarget target = open()) {
@@ -139,7 +140,18 @@ class SdkCredentialsTest {
           .hasMessageNotContaining("first-token");
       assertThat(lastS3Request).isEmpty();
       denies = false;
-      assertThat(target.list("f")).isEmpty();
+      // To spare STS, the SDK repeats a denial for one to five seconds before it asks again.
+      Awaits.until("the SDK asks again", () -> canList(target));
+      assertThat(exchanges).hasSize(2);
+    }
+  }
+
+  private static boolean canList(BackupTarget target) {
+    try {
+      return target.list("f").isEmpty();
+    } catch (KvException e) {
+      assertThat(e).hasMessageContaining("not trusted");
+      return false;
     }
   }
 
