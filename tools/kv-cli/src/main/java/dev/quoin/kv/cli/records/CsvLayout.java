@@ -68,7 +68,6 @@ record CsvLayout(
         .builder()
         .setDelimiter(separator)
         .setIgnoreSurroundingSpaces(isPadded)
-        .setTrailingData(!isPadded)
         .get();
   }
 

@@ -86,9 +86,17 @@ final class CsvRecords extends RecordReader {
     if (!record.isText()) {
       doubt(RecordFormat.CSV, "the line is not valid UTF-8", "save the file in UTF-8");
     }
-    return isDump
-        ? new FileRecord(CsvCells.unguard(record.key()), CsvCells.unguard(record.value()))
-        : record;
+    FileRecord unguarded =
+        new FileRecord(CsvCells.unguard(record.key()), CsvCells.unguard(record.value()));
+    if (isDump) {
+      return unguarded;
+    } else if (!unguarded.equals(record)) {
+      doubt(
+          RecordFormat.CSV,
+          "a cell begins with an apostrophe that a dump may have added",
+          "to remove it, use commas and begin the file with the line " + CsvCells.DUMP_HEADER);
+    }
+    return record;
   }
 
   /** After a stray quote, the parser would take the rest of the file into one field. */

@@ -264,8 +264,27 @@ class RecordFormatsTest {
     assertThat(read("key,value\na,'=1\nb,'tis\nc,'-5".getBytes(UTF_8), RecordFormat.CSV))
         .extracting(record -> record.value().toUtf8())
         .containsExactly("=1", "'tis", "'-5");
-    assertThat(read("a,'=1".getBytes(UTF_8), RecordFormat.CSV))
-        .containsExactly(new FileRecord(utf8("a"), utf8("'=1")));
+    assertThat(read("a,'tis\nb,'-5".getBytes(UTF_8), RecordFormat.CSV))
+        .extracting(record -> record.value().toUtf8())
+        .containsExactly("'tis", "'-5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"phone,'+49 30\n", "key;value\r\nphone;'+49 30\r\n"})
+  void partOfADumpStopsALoadUnlessTheUserHasChosenTheFormat(String text) throws IOException {
+    byte[] file = text.getBytes(UTF_8);
+    assertThatThrownBy(() -> read(file, RecordFormat.CSV))
+        .hasMessageContainingAll("apostrophe", "key,value", "--format csv");
+    assertThat(
+            read(RecordReader.of(new ByteArrayInputStream(file), RecordFormat.CSV, true, _ -> {})))
+        .containsExactly(new FileRecord(utf8("phone"), utf8("'+49 30")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a,\"Heroes\nb,Low\nc,\"Lodger\"\n", "a,\"Heroes\" live\n"})
+  void strayQuoteStopsALoadAtItsLine(String rows) {
+    assertThatThrownBy(() -> read(("key,value\n" + rows).getBytes(UTF_8), RecordFormat.CSV))
+        .hasMessageContainingAll("line 2", "quote");
   }
 
   @ParameterizedTest
