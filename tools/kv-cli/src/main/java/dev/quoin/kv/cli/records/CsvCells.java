@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVRecord;
+import org.apache.commons.csv.QuoteMode;
 
 /**
  * Converts between bytes and the cells of CSV. The parser and the printer see one character for
@@ -24,8 +26,18 @@ final class CsvCells {
   /** The first line of a dump. Only a file that begins with it has such apostrophes. */
   static final String DUMP_HEADER = "key,value";
 
+  private static final String NOT_A_NUMBER = "(?![-+]\\d++(\\.\\d++)?([eE][-+]?\\d++)?\\z)";
+
+  /** Spreadsheets for East Asian languages accept these signs too. */
+  private static final String FULL_WIDTH_SIGNS = characters(Bytes.utf8("－|＋|＝|＠"));
+
   private static final Pattern FORMULA =
-      Pattern.compile("(?![-+]\\d++(\\.\\d++)?([eE][-+]?\\d++)?\\z)'*+ *+[-+=@\t\r]");
+      Pattern.compile(NOT_A_NUMBER + "'*+[ \n]*+([-+=@\t\r]|" + FULL_WIDTH_SIGNS + ")");
+
+  /** A spreadsheet may also split a line at a semicolon or a tab, and find a formula after it. */
+  private static final Pattern OTHER_SEPARATOR = Pattern.compile("[;\t]");
+
+  private static final CSVFormat QUOTED = FORMAT.builder().setQuoteMode(QuoteMode.ALL).get();
 
   private CsvCells() {}
 
@@ -42,13 +54,14 @@ final class CsvCells {
     return row.size() == 1 ? row.get(0).isBlank() : row.stream().allMatch(String::isEmpty);
   }
 
-  /** Returns the cell that a dump writes for a key or value. */
-  static String guard(Bytes field) {
-    String cell = characters(field);
-    return FORMULA.matcher(cell).lookingAt() ? "'" + cell : cell;
+  /** Appends the cell that a dump writes for a key or value. */
+  static void print(Bytes field, StringBuilder row) throws IOException {
+    String text = characters(field);
+    String cell = FORMULA.matcher(text).lookingAt() ? "'" + text : text;
+    (OTHER_SEPARATOR.matcher(cell).find() ? QUOTED : FORMAT).print(cell, row, row.isEmpty());
   }
 
-  /** Reverses {@link #guard}. */
+  /** Removes the apostrophe that {@link #print} adds. */
   static Bytes unguard(Bytes cell) {
     if (cell.isEmpty() || cell.byteAt(0) != '\'') {
       return cell;

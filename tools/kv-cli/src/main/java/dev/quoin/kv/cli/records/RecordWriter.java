@@ -81,8 +81,8 @@ final class RecordWriter {
       throw refusal(record, "the entry is not text");
     }
     row.setLength(0);
-    CsvCells.FORMAT.print(CsvCells.guard(record.key()), row, true);
-    CsvCells.FORMAT.print(CsvCells.guard(record.value()), row, false);
+    CsvCells.print(record.key(), row);
+    CsvCells.print(record.value(), row);
     out.write(row.toString().getBytes(ISO_8859_1));
   }
 

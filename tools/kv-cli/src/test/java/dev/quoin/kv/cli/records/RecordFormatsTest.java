@@ -15,10 +15,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordFormatsTest {
@@ -211,6 +214,27 @@ class RecordFormatsTest {
   void csvReaderPreservesSignificantSpaces(String text) throws IOException {
     assertThat(read(text.getBytes(UTF_8), RecordFormat.CSV))
         .containsExactly(new FileRecord(utf8("a"), utf8(" 1 ")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("formulas")
+  void csvDumpKeepsAFormulaAsTextAndLoadsItBack(String value, String cell) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    FileRecord record = new FileRecord(utf8("k"), utf8(value));
+    new RecordWriter(out, RecordFormat.CSV, false).write(record);
+
+    assertThat(out.toString(UTF_8)).isEqualTo("key,value\nk," + cell + "\n");
+    assertThat(read(out.toByteArray(), RecordFormat.CSV)).containsExactly(record);
+  }
+
+  static Stream<Arguments> formulas() {
+    return Stream.of(
+        Arguments.of("Ann;=1+1", "\"Ann;=1+1\""),
+        Arguments.of("Bob\t=2+2", "\"Bob\t=2+2\""),
+        Arguments.of("\n=3+3", "\"'\n=3+3\""),
+        Arguments.of("\ntext", "\"\ntext\""),
+        Arguments.of("＝4+4", "'＝4+4"),
+        Arguments.of("'＠a", "''＠a"));
   }
 
   @Test
