@@ -1,5 +1,7 @@
 package dev.quoin.kv.cli.records;
 
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -25,12 +27,18 @@ final class Replacement {
   /**
    * Opens a new, empty {@code file} for writing. If {@code replaced} exists, the file gets its
    * POSIX permissions and, as far as this user may assign them, its owner and group. Otherwise it
-   * is private.
+   * is private, or shared with the group of its directory, like a store's files.
    */
   static FileChannel create(Path file, Path replaced) throws IOException {
     // A leftover has permissions of its own, and may be open in another process.
     Files.deleteIfExists(file);
-    Platform.system().files().createPrivateFile(file);
+    FileStore files = Platform.system().files();
+    if (Files.exists(replaced)
+        || !file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      files.createPrivateFile(file);
+    } else {
+      files.open(file, OpenMode.CREATE).close();
+    }
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     try {
