@@ -306,7 +306,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For the tests that Quoin rejects the libraries that earlier releases ran on. -->
+            <!-- For the tests with the older libraries that an application may bring. -->
             <id>released-libraries</id>
             <phase>process-test-resources</phase>
             <goals>
@@ -368,6 +368,12 @@
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot</artifactId>
                   <version>3.5.16</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.rocksdb</groupId>
+                  <artifactId>rocksdbjni</artifactId>
+                  <version>10.1.3</version>
+                  <classifier>linux64</classifier>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/released</outputDirectory>

@@ -17,6 +17,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DbPath;
 import org.rocksdb.InfoLogLevel;
@@ -188,11 +189,13 @@ record RocksDatabase(
             ? CompressionType.LZ4_COMPRESSION
             : CompressionType.NO_COMPRESSION;
     // A lock or a queue scans past its own deleted keys at each use, and only a flush lets RocksDB
-    // drop those. The option has no setter.
+    // drop those. The option has no setter, and RocksDB before 10.2 does not know it.
     Properties flushes = new Properties();
     flushes.setProperty("memtable_op_scan_flush_trigger", Integer.toString(SKIPPED_KEYS_PER_FLUSH));
-    ColumnFamilyOptions table =
-        natives.own(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(flushes));
+    ColumnFamilyOptions table;
+    try (ConfigOptions parsing = new ConfigOptions().setIgnoreUnknownOptions(true)) {
+      table = natives.own(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(parsing, flushes));
+    }
     disk.shape(options).applyTo(table);
     return table
         .setComparator(BuiltinComparator.BYTEWISE_COMPARATOR)

@@ -2,9 +2,14 @@ package dev.quoin.kv.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.storage.rocks.RocksEngine;
+import dev.quoin.kv.storage.rocks.RocksOptions;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.File;
@@ -17,10 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 import org.springframework.boot.SpringApplication;
 
-/** Tests an application that upgrades Quoin, but keeps a library that is now too old. */
+/** Tests an application that upgrades Quoin, but keeps an older library. */
 @Tag("integration")
 @Tag("compatibility")
 final class ReleasedLibrariesTest {
@@ -28,26 +36,34 @@ final class ReleasedLibrariesTest {
 
   @Test
   void grpcTransportNamesTheProtobufVersionToSet() throws Exception {
-    assertThat(failuresWith("protobuf-java", GrpcApplication.class))
+    assertThat(outputWith("protobuf-java", GrpcApplication.class))
         .hasSize(3)
         .allMatch(line -> line.matches("UNSUPPORTED .*protobuf-java to 4\\.\\d+\\.\\d+"));
   }
 
   @Test
   void nettyTransportNamesNetty42() throws Exception {
-    assertThat(failuresWith("netty-[a-z0-9-]+", NettyApplication.class))
+    assertThat(outputWith("netty-[a-z0-9-]+", NettyApplication.class))
         .hasSize(3)
         .allMatch(line -> line.startsWith("UNSUPPORTED") && line.contains("needs Netty 4.2"));
   }
 
   @Test
   void starterRefusesSpringBoot3() throws Exception {
-    assertThat(failuresWith("spring-boot", SpringApplicationOnBoot3.class))
+    assertThat(outputWith("spring-boot", SpringApplicationOnBoot3.class))
         .contains("Quoin's starter needs Spring Boot 4, but the application has 3.5.16.");
   }
 
+  /** Kafka Streams brings this version. */
+  @Test
+  @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+  void storeOpensWritesAndReopensOnTheLowestRocksDb() throws Exception {
+    assertThat(outputWith("rocksdbjni", RocksApplication.class))
+        .containsExactly("1", "2", "10.1.3");
+  }
+
   /** Runs a program with the jars that the build has copied for these artifacts instead of ours. */
-  private List<String> failuresWith(String artifacts, Class<?> program) throws Exception {
+  private List<String> outputWith(String artifacts, Class<?> program) throws Exception {
     String jar = ".*[/\\\\](" + artifacts + ")-[0-9][^/\\\\]*\\.jar";
     List<String> path = new ArrayList<>();
     try (Stream<Path> old = Files.list(Path.of("target/released"))) {
@@ -93,6 +109,17 @@ final class ReleasedLibrariesTest {
       } catch (RuntimeException e) {
         System.out.println(e.getMessage());
       }
+    }
+  }
+
+  static final class RocksApplication {
+    void main(String[] arguments) {
+      for (int opened = 0; opened < 2; opened++) {
+        try (Kv kv = EmbeddedKv.open(RocksEngine.open(RocksOptions.at(Path.of(arguments[0]))))) {
+          System.out.println(kv.keyspace("counters").increment(Bytes.utf8("runs"), 1));
+        }
+      }
+      System.out.println(RocksDB.rocksdbVersion());
     }
   }
 
