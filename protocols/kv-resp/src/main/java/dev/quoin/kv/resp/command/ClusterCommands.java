@@ -187,15 +187,19 @@ final class ClusterCommands {
     StringBuilder text = new StringBuilder();
     for (Member member : members.all()) {
       Member followed = members.primaryOf(member);
+      boolean isUnreachable = facts.isUnreachable(member.name());
+      if (isUnreachable && followed != null) {
+        // Lettuce keeps the commands for a node until that leaves this list, whatever its flags.
+        continue;
+      }
       text.append(member.id()).append(' ').append(member.host()).append(':').append(member.port());
       text.append('@').append(member.port() + BUS_OFFSET).append(' ');
       text.append(member.name().equals(facts.node()) ? "myself," : "");
       text.append(followed == null ? "master" : "slave");
-      boolean isUnreachable = facts.isUnreachable(member.name());
       if (isUnreachable) {
         // A node keeps its slots until others lead its shards. Until then, this node may be the one
         // that is cut off.
-        text.append(followed == null ? ",fail?" : ",fail");
+        text.append(",fail?");
       }
       text.append(' ').append(followed == null ? "-" : followed.id());
       text.append(" 0 0 ").append(map.epoch());

@@ -161,8 +161,8 @@ final class ClusterCommandsTest {
     ShardMap map = map("n1", "n2");
 
     assertThat(ask(map, "CLUSTER NODES"))
-        .containsPattern("@17420 slave,fail \\w{40} 0 0 7 disconnected\n")
-        .containsOnlyOnce("fail");
+        .contains("@17400 ", "@17410 ")
+        .doesNotContain("@17420", "fail");
     assertThat(ask(map, "CLUSTER SLOTS")).contains(":7400|", ":7410|", ":7420|");
     assertThat(ask(map, "CLUSTER SHARDS")).containsOnlyOnce("|health|$4|fail|");
     assertThat(ask(map, "CLUSTER INFO")).contains("state:ok|", "slots_ok:16384|", "slots_fail:0|");
