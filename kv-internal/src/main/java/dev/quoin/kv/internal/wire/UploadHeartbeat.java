@@ -9,7 +9,7 @@ import dev.quoin.kv.spi.runtime.Clock;
  */
 public final class UploadHeartbeat {
   /** Less than the silence that a client holds against a node by default. */
-  private static final long INTERVAL_NANOS = 100_000_000;
+  public static final long INTERVAL_NANOS = 100_000_000;
 
   private static final int MIN_BYTES = 8 << 10;
 

@@ -2,6 +2,8 @@ package dev.quoin.kv.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
@@ -71,6 +73,32 @@ final class KeepAliveTest {
       // About ten keep-alive intervals, which the connection survives only because of the pongs.
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(answer);
       assertThat(call.answer()).isEqualTo(new Response.Done());
+    }
+  }
+
+  /** The keys of this request count for more memory than a connection may hold. */
+  @Test
+  @Tag("integration")
+  void slowCallSurvivesWhileItsSizePausesTheConnection() throws Exception {
+    Batch.Builder batch = Batch.builder();
+    for (int i = 0; i < 110_000; i++) {
+      batch.put(Bytes.utf8("edge/" + i), Bytes.utf8("0123456789"));
+    }
+    try (Listener listener =
+            NettyTransport.server()
+                .listen(
+                    ListenOptions.at(new Endpoint("127.0.0.1", 0)),
+                    (_, _, responder) ->
+                        CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS)
+                            .execute(() -> responder.answer(Response.Done.INSTANCE, true)));
+        ClientTransport client =
+            NettyTransport.client(
+                NettyOptions.builder().keepAlive(Duration.ofSeconds(1)).build())) {
+      Connection connection = client.connect(listener.endpoint(), TIMEOUT).get();
+      Request large = new Request.Batch("default", batch.build());
+
+      assertThat(CallResult.of(connection, large, Duration.ofSeconds(30)).answer())
+          .isEqualTo(new Response.Done());
     }
   }
 

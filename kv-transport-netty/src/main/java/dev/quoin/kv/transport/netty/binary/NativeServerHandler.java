@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,7 @@ final class NativeServerHandler extends FrameHandler {
   private @Nullable Mailbox mailbox;
   private boolean inBatch;
   private boolean flushIsDue;
+  private boolean isHeartbeatScheduled;
 
   NativeServerHandler(ConnectionContext context, Hello client) {
     super(context.options().maxFrameBytes());
@@ -247,6 +249,30 @@ final class NativeServerHandler extends FrameHandler {
   protected void batchEnded(ChannelHandlerContext handlerContext) {
     Objects.requireNonNull(mailbox).deliverAll();
     endBatch();
+    scheduleHeartbeatIfPaused();
+  }
+
+  /** A paused connection reads no pings, so its client would take a busy node for a dead one. */
+  private void scheduleHeartbeatIfPaused() {
+    if (wantsHeartbeats && !isHeartbeatScheduled && context.memory().isPaused()) {
+      isHeartbeatScheduled = true;
+      var _ =
+          ctx()
+              .executor()
+              .schedule(this::sendHeartbeat, UploadHeartbeat.INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void sendHeartbeat() {
+    isHeartbeatScheduled = false;
+    if (!ctx().isRemoved() && ctx().channel().isActive()) {
+      // A client that has responses to read needs no heartbeat, and may never read it.
+      if (context.memory().isPaused() && context.memory().unreadBytes() == 0) {
+        outbox().empty(Frame.PONG, 0);
+        outbox().flush();
+      }
+      scheduleHeartbeatIfPaused();
+    }
   }
 
   private void endBatch() {
