@@ -91,10 +91,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- For HibernateIntegrator, which only Hibernate loads. -->
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-jcache</artifactId>
       <version>${hibernate.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>javax.cache</groupId>

@@ -59,10 +59,14 @@ final class HibernateEntries {
   private final SerializationCodec codec;
   private final EntityShapes shapes;
 
-  HibernateEntries(String region, SerializationCodec codec, ClassLoader loader) {
+  HibernateEntries(String region, SerializationCodec codec, EntityShapes shapes) {
     this.region = region;
     this.codec = codec;
-    this.shapes = new EntityShapes(loader);
+    this.shapes = shapes;
+  }
+
+  EntityShapes shapes() {
+    return shapes;
   }
 
   /** Returns whether a value is the lock or versioned item of a read-write region. */
@@ -94,7 +98,7 @@ final class HibernateEntries {
       if (offset > 0 && offset < end && stored.byteAt(offset) == FORMAT) {
         BinaryReader in = new BinaryReader(stored.slice(offset + 1, end), "cached entity");
         String entity = in.text("entity", in.remaining());
-        if (in.text("shape", in.remaining()).equals(shapes.of(entity))) {
+        if (shapes.matches(entity, in.text("shape", in.remaining()))) {
           return codec.decode(in.bytes("value", in.remaining()));
         }
       }

@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
  * write made inside a listener, or while holding a lock that a listener needs, may return earlier.
  *
  * <p>Hibernate's entities, collections and natural IDs are misses for a process that maps the
- * entity differently. The cache compares the version of Hibernate, and the fields, getters and
- * mapping annotations of the entity, its superclasses and its embedded classes.
+ * entity differently. The cache compares the version of Hibernate, and the properties, types and
+ * columns that Hibernate reports for the entity.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -509,6 +509,10 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
       configuration.removeCacheEntryListenerConfiguration(listener);
       listeners.remove(listener);
     }
+  }
+
+  EntityShapes shapes() {
+    return entries.shapes();
   }
 
   @Override

@@ -336,6 +336,10 @@ final class StoredEntries<K, V> {
     call(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(expiry)));
   }
 
+  EntityShapes shapes() {
+    return values.shapes();
+  }
+
   Keyspace keyspace() {
     return keyspace;
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.jcache;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -10,6 +11,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.jcache.StoredEntries.Stored;
 import dev.quoin.kv.opener.serialization.SerializationCodec;
 import dev.quoin.kv.testkit.TestKv;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -17,18 +19,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.logging.Logger;
+import javax.cache.CacheManager;
 import javax.tools.ToolProvider;
 import org.hibernate.KeyType;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
+import org.hibernate.boot.registry.classloading.internal.ClassLoaderServiceImpl;
+import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.cache.spi.access.SoftLock;
 import org.hibernate.cfg.Configuration;
+import org.hibernate.integrator.spi.Integrator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,15 +50,32 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HibernateTest {
   /** The edits of the entity's source that releases make. */
   private static final Map<String, List<String>> CHANGES =
-      Map.of(
-          "none", List.of("/* method */", "void unrelated() {}"),
-          "added", List.of("/* field */", "String barcode = \"none\";"),
-          "renamed", List.of("author", "writer"),
-          "mapped", List.of("@Transient String blurb", "String blurb"),
-          "inherited", List.of("/* inherited */", "String agent = \"none\";"),
-          "embedded", List.of("aisle", "walkway"),
-          "element", List.of("critic", "writer"),
-          "natural", List.of("prefix", "zone"));
+      Map.ofEntries(
+          Map.entry("none", List.of("/* method */", "void unrelated() {}")),
+          Map.entry("added", List.of("/* field */", "String barcode = \"none\";")),
+          Map.entry("renamed", List.of("author", "writer")),
+          Map.entry("mapped", List.of("@Transient String blurb", "String blurb")),
+          Map.entry("inherited", List.of("/* inherited */", "String agent = \"none\";")),
+          Map.entry("embedded", List.of("aisle", "walkway")),
+          Map.entry("element", List.of("critic", "writer")),
+          Map.entry("natural", List.of("prefix", "zone")),
+          Map.entry("joined", List.of("nullable = true", "nullable = false")),
+          Map.entry("subclass", List.of("/* subclass */", "String age = \"adult\";")),
+          Map.entry("converted", List.of("/* converter */", "@Convert(converter = Trimmed.class)")),
+          Map.entry("column", List.of("c5", "c6")),
+          Map.entry(
+              "restricted",
+              List.of("/* rows */", "@org.hibernate.annotations.SQLRestriction(\"1 = 1\")")),
+          Map.entry("xml", List.of("", "")));
+
+  private static final String XML =
+      """
+      <entity-mappings xmlns="https://jakarta.ee/xml/ns/persistence/orm" version="3.2">
+        <entity class="library.Book">
+          <attributes><basic name="year"><column name="c7"/></basic></attributes>
+        </entity>
+      </entity-mappings>
+      """;
 
   private static final String SOURCE =
       """
@@ -75,6 +103,12 @@ final class HibernateTest {
       }
 
       @Entity
+      class Series {
+        @Id long id;
+        @OneToMany @JoinColumn(name = "series", nullable = true) Set<Book> books;
+      }
+
+      @Entity
       @org.hibernate.annotations.Cache(usage = CacheConcurrencyStrategy.STRATEGY)
       @org.hibernate.annotations.NaturalIdCache
       public class Book extends Work implements java.util.function.Consumer<String> {
@@ -82,12 +116,13 @@ final class HibernateTest {
         @Column(name = "c3") String author = "Austen";
         @Transient String blurb;
         /* field */
-        String title = "Emma";
+        /* converter */ String title = "Emma";
+        @Column(name = "c5") String year = "1815";
         @Embedded Place place = new Place();
         @org.hibernate.annotations.NaturalId @Column(name = "c4") long prefix;
         @org.hibernate.annotations.NaturalId long suffix;
 
-        @ElementCollection
+        @ElementCollection /* rows */
         @org.hibernate.annotations.Cache(usage = CacheConcurrencyStrategy.STRATEGY)
         List<Review> reviews = new ArrayList<>(List.of(new Review()));
 
@@ -100,6 +135,27 @@ final class HibernateTest {
         }
 
         /* method */
+
+        @Entity(name = "Novel")
+        public static class Novel extends Book {
+          /* subclass */
+          String genre = "comedy";
+
+          Novel() {}
+
+          public Novel(long id) {
+            super(id);
+          }
+
+          public String toString() {
+            return genre.equals("comedy") ? super.toString() : genre;
+          }
+        }
+
+        public static class Trimmed implements AttributeConverter<String, String> {
+          public String convertToDatabaseColumn(String text) { return text.trim(); }
+          public String convertToEntityAttribute(String text) { return text.trim(); }
+        }
 
         public void accept(String newTitle) {
           title = newTitle;
@@ -120,10 +176,14 @@ final class HibernateTest {
   private final List<Release> releases = new ArrayList<>();
   private String strategy = "READ_WRITE";
   private String option = "hibernate.show_sql=false";
+  private String addedClass = "library.Book";
+  private boolean hasIntegrator = true;
+  private @Nullable CacheManager sharedManager;
 
   private final class Release implements AutoCloseable {
     final URLClassLoader loader;
     final Class<?> book;
+    final CacheManager manager;
     final SessionFactory factory;
 
     Release(String change) throws Exception {
@@ -142,9 +202,20 @@ final class HibernateTest {
       Properties settings = new Properties();
       settings.put("quoin.kv", kv);
       settings.put("quoin.trusted-classes", "library.**,org.hibernate.**");
+      ClassLoaderService services =
+          new ClassLoaderServiceImpl(loader) {
+            @Override
+            public <S> Collection<S> loadJavaServices(Class<S> type) {
+              return hasIntegrator || type != Integrator.class
+                  ? super.loadJavaServices(type)
+                  : List.of();
+            }
+          };
       Configuration configuration =
-          new Configuration(new BootstrapServiceRegistryBuilder().applyClassLoader(loader).build())
-              .addAnnotatedClass(book)
+          new Configuration(
+                  new BootstrapServiceRegistryBuilder().applyClassLoaderService(services).build())
+              .addAnnotatedClasses(
+                  book, loader.loadClass("library.Book$Novel"), loader.loadClass("library.Series"))
               .setProperty("hibernate.connection.url", database)
               .setProperty("hibernate.hbm2ddl.auto", "update")
               .setProperty("hibernate.generate_statistics", "true")
@@ -152,17 +223,20 @@ final class HibernateTest {
               .setProperty("hibernate.cache.region.factory_class", "jcache")
               .setProperty("hibernate.javax.cache.missing_cache_strategy", "create")
               .setProperty(option.split("=", 2)[0], option.split("=", 2)[1]);
-      configuration
-          .getProperties()
-          .put(
-              "hibernate.javax.cache.cache_manager",
-              new QuoinCachingProvider().getCacheManager(null, loader, settings));
+      if (change.equals("xml")) {
+        configuration.addInputStream(new ByteArrayInputStream(XML.getBytes(UTF_8)));
+      }
+      manager =
+          sharedManager != null
+              ? sharedManager
+              : new QuoinCachingProvider().getCacheManager(null, loader, settings);
+      configuration.getProperties().put("hibernate.javax.cache.cache_manager", manager);
       factory = configuration.buildSessionFactory();
       releases.add(this);
     }
 
     void add(long id) throws ReflectiveOperationException {
-      Object added = book.getConstructor(long.class).newInstance(id);
+      Object added = loader.loadClass(addedClass).getConstructor(long.class).newInstance(id);
       factory.inTransaction(session -> session.persist(added));
     }
 
@@ -210,6 +284,12 @@ final class HibernateTest {
     "inherited, READ_WRITE, hibernate.show_sql=false",
     "embedded, READ_WRITE, hibernate.show_sql=false",
     "element, READ_WRITE, hibernate.show_sql=false",
+    "joined, READ_WRITE, hibernate.show_sql=false",
+    "subclass, READ_WRITE, hibernate.show_sql=false",
+    "converted, READ_WRITE, hibernate.show_sql=false",
+    "column, READ_WRITE, hibernate.show_sql=false",
+    "restricted, READ_WRITE, hibernate.show_sql=false",
+    "xml, READ_WRITE, hibernate.show_sql=false",
     "added, NONSTRICT_READ_WRITE, hibernate.show_sql=false",
     "element, NONSTRICT_READ_WRITE, hibernate.show_sql=false",
     "renamed, NONSTRICT_READ_WRITE, hibernate.cache.use_structured_entries=true",
@@ -219,13 +299,19 @@ final class HibernateTest {
       String change, String strategy, String option) throws Exception {
     this.strategy = strategy;
     this.option = option;
+    addedClass = change.equals("subclass") ? "library.Book$Novel" : addedClass;
     Release first = new Release("");
     first.add(1);
     Release second = new Release(change);
     String title = "Emma";
     for (Release writer : List.of(second, first)) {
       for (Release reader : List.of(first, second, first)) {
-        assertThat(reader.read()).isEqualTo(title + REST);
+        long queries = reader.queriesToRead(title);
+        if (reader.equals(second)) {
+          assertThat(queries)
+              .as("queries after the other release has filled the cache")
+              .isPositive();
+        }
         assertThat(reader.queriesToRead(title)).isZero();
       }
       title += "!";
@@ -242,6 +328,39 @@ final class HibernateTest {
     first.add(1);
     assertThat(first.queriesToRead("Emma")).isPositive();
     assertThat(new Release("none").queriesToRead("Emma")).isZero();
+  }
+
+  @Test
+  void withoutTheIntegratorOnlyTheWriterTrustsAnEntryAndOneWarningSaysSo() throws Exception {
+    hasIntegrator = false;
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(QuoinCache.class.getName());
+    log.setFilter(record -> warnings.add(record.getMessage()));
+    try {
+      Release first = new Release("");
+      first.add(1);
+      assertThat(first.queriesToRead("Emma")).isPositive();
+      assertThat(first.queriesToRead("Emma")).isZero();
+      assertThat(warnings).singleElement().asString().contains("has not reported the mapping");
+
+      Release second = new Release("");
+      assertThat(second.queriesToRead("Emma")).isEqualTo(2);
+      first.retitle("Persuasion");
+      assertThat(second.read()).isEqualTo("Persuasion" + REST);
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  @Test
+  void sessionFactoriesThatShareAManagerAndMapAnEntityDifferentlyReadNoEntry() throws Exception {
+    Release first = new Release("");
+    first.add(1);
+    sharedManager = first.manager;
+    Release second = new Release("added");
+    for (Release reader : List.of(first, second, second, first)) {
+      assertThat(reader.queriesToRead("Emma")).isPositive();
+    }
   }
 
   @Test
@@ -278,7 +397,12 @@ final class HibernateTest {
     release.add(1);
     assertThat(release.read()).isEqualTo("Emma" + REST);
     SerializationCodec codec = SerializationCodec.of(release.loader, List.of("*"), "setting");
-    HibernateEntries values = new HibernateEntries("", codec, release.loader);
+    EntityShapes shapes = new EntityShapes(new AtomicBoolean());
+    for (String name : List.of("library.Book", "library.Book.reviews")) {
+      QuoinCache<?, ?> region = (QuoinCache<?, ?>) release.manager.getCache(name);
+      shapes.addAll(Map.of(name, region.shapes().of(name)));
+    }
+    HibernateEntries values = new HibernateEntries("", codec, shapes);
     Keyspace keyspace = kv.keyspace("jcache");
     for (Entry entry : keyspace.scan(Scan.all()).entries()) {
       Stored stored = Stored.decode(entry.value());

@@ -49,6 +49,7 @@ final class Rules {
           Map.entry("com.typesafe.config..", "kv-server"),
           Map.entry("org.springframework..", "kv-spring-boot-starter"),
           Map.entry("net.javacrumbs.shedlock..", "kv-spring-boot-starter"),
+          Map.entry("org.hibernate..", "kv-jcache"),
           Map.entry("javax.cache..", "kv-jcache"));
 
   /** Packages outside the owning module that may also use a library. */
