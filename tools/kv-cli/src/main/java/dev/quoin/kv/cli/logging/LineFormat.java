@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** Formats log records as lines that no text in a message or an exception can break or imitate. */
 final class LineFormat extends Formatter {
@@ -23,11 +24,9 @@ final class LineFormat extends Formatter {
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  private static final int LAST_PRINTABLE_ASCII = '~';
-
-  /** Standard error would escape other control characters in a way that is not JSON. */
+  /** Standard error would escape some of these characters in a way that is not JSON. */
   private static final JsonFactory JSON =
-      JsonFactory.builder().highestNonEscapedChar(LAST_PRINTABLE_ASCII).build();
+      JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
   private final boolean isJson;
 
@@ -72,7 +71,8 @@ final class LineFormat extends Formatter {
       }
       json.writeEndObject();
     }
-    return line.toString();
+    // DEL is the one control character that Jackson never escapes.
+    return line.toString().replace("\177", "\\u007F");
   }
 
   private static String stackTrace(LogRecord record) {
