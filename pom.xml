@@ -166,6 +166,8 @@
     <aws-sdk.version>2.61.10</aws-sdk.version>
 
     <spring-boot.version>4.2.1</spring-boot.version>
+    <!-- The Jackson 3 that this Spring Boot selects. kv-json is also tested on it, and the starter holds a copy. -->
+    <spring-boot.jackson.version>3.1.9</spring-boot.jackson.version>
     <spring.version>7.1.1</spring.version>
     <spring-session.version>4.2.0</spring-session.version>
     <spring-integration.version>7.2.1</spring-integration.version>

@@ -57,7 +57,7 @@
       <artifactId>kv-opener</artifactId>
     </dependency>
     <dependency>
-      <!-- The jar holds a private copy of it and of Jackson 2; see JsonLoader. -->
+      <!-- The jar holds a private copy of it and of Jackson; see JsonLoader. -->
       <groupId>dev.quoin</groupId>
       <artifactId>kv-json</artifactId>
       <optional>true</optional>
@@ -216,7 +216,7 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>kv-json,jackson-core,jackson-annotations,jackson-databind,jackson-datatype-jsr310,jackson-datatype-jdk8</includeArtifactIds>
+              <includeArtifactIds>kv-json,jackson-annotations</includeArtifactIds>
               <includes>dev/**/*.class,com/**/*.class</includes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/quoin/json</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
@@ -229,14 +229,54 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The copy runs with the application's jackson-annotations, which a later Jackson would find too old. -->
+            <id>jackson-classes</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>${spring-boot.jackson.version}</version>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FileExtensionMapper>
+                      <targetExtension>classdata</targetExtension>
+                    </org.codehaus.plexus.components.io.filemappers.FileExtensionMapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>${spring-boot.jackson.version}</version>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FileExtensionMapper>
+                      <targetExtension>classdata</targetExtension>
+                    </org.codehaus.plexus.components.io.filemappers.FileExtensionMapper>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+              <includes>tools/**/*.class</includes>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/quoin/json</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <!-- The notice of jackson-core includes the text of the others. -->
             <id>json-licenses</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>unpack-dependencies</goal>
+              <goal>unpack</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>jackson-core</includeArtifactIds>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>${spring-boot.jackson.version}</version>
+                </artifactItem>
+              </artifactItems>
               <includes>META-INF/*LICENSE*,META-INF/*NOTICE*</includes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/quoin/json</outputDirectory>
               <overWriteReleases>true</overWriteReleases>

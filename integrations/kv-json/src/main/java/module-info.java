@@ -1,12 +1,10 @@
 /**
  * Stores values as JSON with {@link dev.quoin.kv.json.JsonCodec}. A modular application must open
- * the packages of its stored classes to {@code com.fasterxml.jackson.databind}.
+ * the packages of its stored classes to {@code tools.jackson.databind}.
  */
 module dev.quoin.kv.json {
   requires transitive dev.quoin.kv.api;
-  requires transitive com.fasterxml.jackson.databind;
-  requires com.fasterxml.jackson.datatype.jdk8;
-  requires com.fasterxml.jackson.datatype.jsr310;
+  requires transitive tools.jackson.databind;
   requires java.sql;
   requires jdk.unsupported;
 

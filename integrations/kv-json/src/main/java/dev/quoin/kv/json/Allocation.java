@@ -1,15 +1,17 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.deser.ValueInstantiator;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.ValueInstantiators;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Creates an object without running its constructors, as Java serialization does. That covers
@@ -21,10 +23,18 @@ final class Allocation extends SimpleModule {
 
   @Override
   public void setupModule(SetupContext context) {
-    context.addValueInstantiators((config, bean, found) ->
-        found.canCreateUsingDefault() || !isAllocatable(bean.getBeanClass())
-            ? found
-            : new Allocator(bean.getBeanClass()));
+    context.addValueInstantiators(
+        new ValueInstantiators.Base() {
+          @Override
+          public ValueInstantiator modifyValueInstantiator(
+              DeserializationConfig config,
+              BeanDescription.Supplier bean,
+              ValueInstantiator found) {
+            return found.canCreateUsingDefault() || !isAllocatable(bean.getBeanClass())
+                ? found
+                : new Allocator(bean.getBeanClass());
+          }
+        });
   }
 
   private static boolean isAllocatable(Class<?> type) {
@@ -53,9 +63,7 @@ final class Allocation extends SimpleModule {
   }
 
   private static final class Allocator extends ValueInstantiator.Base {
-    private static final long serialVersionUID = 1L;
-
-    private transient volatile @Nullable Constructor<?> constructor;
+    private volatile @Nullable Constructor<?> constructor;
 
     Allocator(Class<?> type) {
       super(type);
@@ -67,7 +75,7 @@ final class Allocation extends SimpleModule {
     }
 
     @Override
-    public Object createUsingDefault(DeserializationContext context) throws IOException {
+    public Object createUsingDefault(DeserializationContext context) {
       try {
         Constructor<?> known = constructor;
         if (known == null) {

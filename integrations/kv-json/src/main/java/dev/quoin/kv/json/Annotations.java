@@ -11,17 +11,16 @@ import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Executable;
-import java.lang.reflect.Parameter;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedWithParams;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 
 /** Selects the annotations that {@link PolymorphicJsonCodec} honors. */
 final class Annotations extends JacksonAnnotationIntrospector {
@@ -64,23 +63,20 @@ final class Annotations extends JacksonAnnotationIntrospector {
   }
 
   @Override
-  public boolean hasIgnoreMarker(AnnotatedMember member) {
+  public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
     JsonProperty property = member.getAnnotation(JsonProperty.class);
-    return super.hasIgnoreMarker(member)
+    return super.hasIgnoreMarker(config, member)
         || (isPlain && property != null && property.access() == JsonProperty.Access.WRITE_ONLY);
   }
 
-  /** Names the parameters of a creator that was compiled with {@code -parameters}. */
+  /**
+   * Takes the names that {@code -parameters} has recorded only for a creator. A class with any
+   * other constructor is stored in the plain form.
+   */
   @Override
-  public @Nullable String findImplicitPropertyName(AnnotatedMember member) {
-    if (member instanceof AnnotatedParameter argument
-        && _findAnnotation(argument.getOwner(), JsonCreator.class) != null) {
-      Parameter parameter =
-          ((Executable) argument.getOwner().getMember()).getParameters()[argument.getIndex()];
-      if (parameter.isNamePresent()) {
-        return parameter.getName();
-      }
-    }
-    return super.findImplicitPropertyName(member);
+  protected @Nullable String _findImplicitName(AnnotatedWithParams creator, int index) {
+    return _findAnnotation(creator, JsonCreator.class) == null
+        ? null
+        : super._findImplicitName(creator, index);
   }
 }

@@ -1,19 +1,5 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
@@ -23,9 +9,22 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.cfg.MapperBuilder;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * A codec that stores objects as UTF-8 JSON, using Jackson: {@code keyspace.typed(Codec.utf8(),
@@ -33,13 +32,23 @@ import java.util.function.UnaryOperator;
  *
  * <p>By default, records and beans are written property by property, and {@code java.time} values
  * as ISO-8601 text. Classes may evolve: an unknown JSON property is ignored, and a missing one is
- * read as null, 0 or false. Pass your own {@link ObjectMapper} to change this behavior. An update
- * of a table's row {@linkplain #rewrite keeps} the unknown properties.
+ * read as null, 0 or false. To change this behavior, pass a mapper that you build with {@link
+ * #mapperBuilder}. An update of a table's row {@linkplain #rewrite keeps} the unknown properties.
+ *
+ * <p>The annotations of Jackson 3 apply, and those of {@code com.fasterxml.jackson.annotation}. An
+ * annotation of Jackson 2's {@code databind} package needs Jackson 3's of the same name beside it,
+ * or in a mix-in. Otherwise {@code of} fails with {@link ErrorCode#INVALID_ARGUMENT}, or, for a
+ * class that the declared types do not show, the call that meets it. A property or constant that
+ * {@code JsonNaming} or {@code EnumNaming} renames is also read under its Java name.
  *
  * @param <T> the type of the objects
  */
 public final class JsonCodec<T> implements Codec<T> {
-  private static final ObjectMapper DEFAULT_MAPPER = defaults().addModule(new Jdk8Module()).build();
+  private static final ObjectMapper DEFAULT_MAPPER = withSafeguards(mapperBuilder());
+
+  /** Kept for each mapper, because a new copy would introspect every class again. */
+  private static final Map<ObjectMapper, ObjectMapper> SAFEGUARDED =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   private static final Logger LOG = System.getLogger(JsonCodec.class.getName());
 
@@ -81,38 +90,41 @@ public final class JsonCodec<T> implements Codec<T> {
         mapper.equals(DEFAULT_MAPPER) ? LosslessTypes.maxBytes(type) : LosslessTypes.NONE;
   }
 
-  static JsonMapper.Builder defaults() {
-    return JsonMapper.builder()
-        // The digits of Double.toString depend on the JDK, and a key must keep its bytes.
-        .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-        .addModule(Decimals.module())
-        .addModule(new JavaTimeModule())
-        .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-        .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-        .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  /**
+   * Returns a new builder with the settings of the default mapper, to which you can add modules,
+   * mix-ins and settings. Start every mapper for stored data from it. Jackson's own defaults name
+   * and skip other properties, so they would misread values that this codec has stored.
+   */
+  public static JsonMapper.Builder mapperBuilder() {
+    return StoredFormat.builder();
+  }
+
+  private static ObjectMapper withSafeguards(MapperBuilder<?, ?> builder) {
+    return builder.addModules(new Jackson2Annotations(), new JavaNames()).build();
+  }
+
+  private static ObjectMapper safeguarded(ObjectMapper mapper) {
+    return SAFEGUARDED.computeIfAbsent(mapper, _ -> withSafeguards(mapper.rebuild()));
   }
 
   /** Returns a codec for a class. */
   public static <T> JsonCodec<T> of(Class<T> type) {
-    return of(type, DEFAULT_MAPPER);
+    return new JsonCodec<>(DEFAULT_MAPPER.constructType(type), DEFAULT_MAPPER);
   }
 
-  /** Returns a codec for a class that uses the given mapper. */
+  /** Returns a codec for a class that uses the given mapper; see {@link #mapperBuilder}. */
   public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
-    return new JsonCodec<>(mapper.constructType(type), mapper);
+    return new JsonCodec<>(mapper.constructType(type), safeguarded(mapper));
   }
 
   /** Returns a codec for a generic type: {@code of(new TypeReference<List<User>>() {})}. */
   public static <T> JsonCodec<T> of(TypeReference<T> type) {
-    return of(type, DEFAULT_MAPPER);
+    return new JsonCodec<>(DEFAULT_MAPPER.constructType(type), DEFAULT_MAPPER);
   }
 
-  /** Returns a codec for a generic type that uses the given mapper. */
+  /** Returns a codec for a generic type that uses the given mapper; see {@link #mapperBuilder}. */
   public static <T> JsonCodec<T> of(TypeReference<T> type, ObjectMapper mapper) {
-    return new JsonCodec<>(mapper.constructType(type), mapper);
+    return new JsonCodec<>(mapper.constructType(type), safeguarded(mapper));
   }
 
   /**
@@ -188,7 +200,7 @@ public final class JsonCodec<T> implements Codec<T> {
     UnknownProperties.Outline before;
     try {
       before = unknownProperties.outline(old);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       before = null; // a getter may need a field that the change is about to set
     }
     T value = change.apply(old);
@@ -204,7 +216,7 @@ public final class JsonCodec<T> implements Codec<T> {
                 .formatted(type.toCanonical()));
       }
       return plain;
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "cannot keep the unknown properties of a value of type %s: %s"
@@ -223,7 +235,7 @@ public final class JsonCodec<T> implements Codec<T> {
    * decoding of the plain encoding gives it one value, and every decoding of the merged one
    * another.
    */
-  private boolean readsLike(Bytes merged, Bytes plain, T value) throws IOException {
+  private boolean readsLike(Bytes merged, Bytes plain, T value) {
     JsonNode expected = tree(decode(plain));
     try {
       JsonNode actual = tree(decode(merged));
@@ -243,10 +255,10 @@ public final class JsonCodec<T> implements Codec<T> {
     }
   }
 
-  private JsonNode tree(T value) throws IOException {
+  private JsonNode tree(T value) {
     try {
-      return JsonTrees.read(mapper.getFactory(), UnsafeBytes.wrap(writer.writeValueAsBytes(value)));
-    } catch (JsonProcessingException e) {
+      return JsonTrees.read(mapper, UnsafeBytes.wrap(writer.writeValueAsBytes(value)));
+    } catch (JacksonException e) {
       return MissingNode.getInstance(); // a getter may need a field that is not stored
     }
   }
@@ -254,7 +266,7 @@ public final class JsonCodec<T> implements Codec<T> {
   private boolean isWrittenAs(T copy, Bytes json) {
     try {
       return UnsafeBytes.wrap(writer.writeValueAsBytes(copy)).equals(json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       return false; // a getter may need a field that is not stored
     }
   }
@@ -263,7 +275,7 @@ public final class JsonCodec<T> implements Codec<T> {
   Bytes write(T value) {
     try {
       return UnsafeBytes.wrap(writer.writeValueAsBytes(value));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "cannot write a value of type %s as JSON: %s"
@@ -276,8 +288,8 @@ public final class JsonCodec<T> implements Codec<T> {
   public T decode(Bytes bytes) {
     try {
       return reader.readValue(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (JacksonException e) {
+      throw new UncheckedIOException(new IOException(e.getMessage(), e));
     }
   }
 

@@ -1,33 +1,29 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * Reads, compares and writes trees that lose nothing of their JSON, whatever a mapper's settings.
@@ -41,32 +37,32 @@ final class JsonTrees {
   private record Repeated(List<JsonNode> values) {}
 
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-  private static final ObjectMapper PLAIN = new ObjectMapper();
+  private static final ObjectMapper PLAIN = StoredFormat.builder().build();
 
   private JsonTrees() {}
 
-  static JsonNode read(JsonFactory factory, Bytes json) throws IOException {
+  static JsonNode read(ObjectMapper mapper, Bytes json) {
     try (JsonParser parser =
-        factory.createParser(UnsafeBytes.array(json), UnsafeBytes.offset(json), json.length())) {
+        mapper.createParser(UnsafeBytes.array(json), UnsafeBytes.offset(json), json.length())) {
       parser.nextToken();
       return value(parser);
     }
   }
 
-  private static JsonNode value(JsonParser parser) throws IOException {
+  private static JsonNode value(JsonParser parser) {
     return switch (parser.currentToken()) {
       case START_OBJECT -> object(parser);
       case START_ARRAY -> array(parser);
-      case VALUE_STRING -> NODES.textNode(parser.getText());
+      case VALUE_STRING -> NODES.stringNode(parser.getString());
       case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
       case VALUE_NULL -> NODES.nullNode();
-      default -> NODES.rawValueNode(new RawValue(parser.getText()));
+      default -> NODES.rawValueNode(new RawValue(parser.getString()));
     };
   }
 
-  private static ObjectNode object(JsonParser parser) throws IOException {
+  private static ObjectNode object(JsonParser parser) {
     ObjectNode object = NODES.objectNode();
-    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
       parser.nextToken();
       JsonNode value = value(parser);
       JsonNode earlier = object.replace(name, value);
@@ -86,7 +82,7 @@ final class JsonTrees {
         : List.of(property);
   }
 
-  private static ArrayNode array(JsonParser parser) throws IOException {
+  private static ArrayNode array(JsonParser parser) {
     ArrayNode array = NODES.arrayNode();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       array.add(value(parser));
@@ -99,9 +95,7 @@ final class JsonTrees {
     BigDecimal number = number(node);
     return number != null
         ? number.signum() == 0
-        : node.isNull()
-            || node.equals(BooleanNode.FALSE)
-            || (node.isContainerNode() && node.isEmpty());
+        : node.isNull() || node.equals(BooleanNode.FALSE) || (node.isContainer() && node.isEmpty());
   }
 
   /**
@@ -110,8 +104,7 @@ final class JsonTrees {
    */
   static boolean includes(JsonNode stored, JsonNode fresh) {
     if (fresh.isObject() && stored.isObject()) {
-      for (Iterator<String> names = fresh.fieldNames(); names.hasNext(); ) {
-        String name = names.next();
+      for (String name : fresh.propertyNames()) {
         if (!(stored.has(name)
             ? includes(stored.get(name), fresh.get(name))
             : isEmpty(fresh.get(name)))) {
@@ -151,34 +144,32 @@ final class JsonTrees {
     }
   }
 
-  static Bytes write(JsonNode tree) throws IOException {
+  static Bytes write(JsonNode tree) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (JsonGenerator generator = PLAIN.createGenerator(out)) {
-      write(tree, generator, PLAIN.getSerializerProviderInstance());
+      write(tree, generator);
     }
     return UnsafeBytes.wrap(out.toByteArray());
   }
 
-  private static void write(JsonNode node, JsonGenerator generator, SerializerProvider provider)
-      throws IOException {
+  private static void write(JsonNode node, JsonGenerator generator) {
     if (node.isObject()) {
       generator.writeStartObject();
-      for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
-        String name = names.next();
+      for (String name : node.propertyNames()) {
         for (JsonNode value : values(node.get(name))) {
-          generator.writeFieldName(name);
-          write(value, generator, provider);
+          generator.writeName(name);
+          write(value, generator);
         }
       }
       generator.writeEndObject();
     } else if (node.isArray()) {
       generator.writeStartArray();
       for (JsonNode element : node) {
-        write(element, generator, provider);
+        write(element, generator);
       }
       generator.writeEndArray();
     } else {
-      node.serialize(generator, provider);
+      generator.writeTree(node);
     }
   }
 
@@ -194,9 +185,8 @@ final class JsonTrees {
 
   private static void addDifferences(String path, JsonNode one, JsonNode other, Set<String> paths) {
     if (one.isObject() && other.isObject()) {
-      Set<String> names = new HashSet<>();
-      one.fieldNames().forEachRemaining(names::add);
-      other.fieldNames().forEachRemaining(names::add);
+      Set<String> names = new HashSet<>(one.propertyNames());
+      names.addAll(other.propertyNames());
       names.forEach(
           name -> addDifferences(path + "/" + name, one.path(name), other.path(name), paths));
     } else if (!one.equals(other) && !unorderedValues(one).equals(unorderedValues(other))) {
@@ -212,11 +202,11 @@ final class JsonTrees {
   private static String unordered(JsonNode node) {
     List<String> parts = new ArrayList<>();
     if (node.isObject()) {
-      node.fieldNames().forEachRemaining(name -> parts.add(name + unorderedValues(node.get(name))));
+      node.propertyNames().forEach(name -> parts.add(name + unorderedValues(node.get(name))));
     } else if (node.isArray()) {
       node.forEach(element -> parts.add(unordered(element)));
     } else {
-      return node.getNodeType() + Objects.toString(number(node), node.asText());
+      return node.getNodeType() + Objects.toString(number(node), node.asString(""));
     }
     Collections.sort(parts);
     return node.getNodeType() + parts.toString();

@@ -2,8 +2,6 @@ package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JavaType;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -25,6 +23,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.JavaType;
 
 /**
  * Recognizes the types whose values the default mapper always reads back whole: scalars, and lists,
@@ -35,7 +35,7 @@ final class LosslessTypes {
   /** The result for a type whose every value must be read back. */
   static final int NONE = 0;
 
-  private static final StreamReadConstraints LIMITS = StreamReadConstraints.defaults();
+  private static final StreamReadConstraints LIMITS = StoredFormat.LIMITS;
 
   private static final Set<Class<?>> SCALARS =
       Set.of(
@@ -115,7 +115,7 @@ final class LosslessTypes {
           return false;
         }
       }
-      var unused = shape.constructor().newInstance(components);
+      var _ = shape.constructor().newInstance(components);
       return true;
     } catch (ReflectiveOperationException rejected) {
       return false;

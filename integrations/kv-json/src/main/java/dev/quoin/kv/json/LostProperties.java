@@ -2,13 +2,6 @@ package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.AnnotatedField;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -32,6 +25,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /**
  * Finds a property that Jackson writes from a getter and cannot set again, because its field has
@@ -142,7 +143,7 @@ final class LostProperties {
     try {
       return setOf(
           objects.stream().map(each -> withoutOrder(mapper.valueToTree(read(getter, each)))));
-    } catch (IllegalArgumentException needsItsOwnSerializer) {
+    } catch (JacksonException needsItsOwnSerializer) {
       return UNREADABLE;
     }
   }
@@ -207,21 +208,24 @@ final class LostProperties {
   private Shape introspect(Class<?> type) {
     try {
       return introspect(mapper.constructType(type));
-    } catch (IllegalArgumentException noBean) {
+    } catch (IllegalArgumentException | JacksonException noBean) {
       // Jackson has written and read the class, so it has a serializer or deserializer of its own.
       return new Shape(List.of(), Map.of(), List.of(), false);
     }
   }
 
   private Shape introspect(JavaType type) {
-    var reading = mapper.getDeserializationConfig();
-    BeanDescription read = reading.introspect(type);
+    var reading = mapper.deserializationConfig();
+    BeanDescription read = Beans.asRead(reading, type);
     Set<String> ignored = ignoredNames(read);
     Set<String> built = null;
-    Class<?> builderClass = read.findPOJOBuilder();
+    Class<?> builderClass =
+        reading.getAnnotationIntrospector().findPOJOBuilder(reading, read.getClassInfo());
     if (builderClass != null) {
       BeanDescription builder =
-          reading.introspectForBuilder(mapper.constructType(builderClass), read);
+          reading
+              .classIntrospectorInstance()
+              .introspectForDeserializationWithBuilder(mapper.constructType(builderClass), read);
       ignored.addAll(ignoredNames(builder));
       built =
           builder.findProperties().stream()
@@ -230,7 +234,7 @@ final class LostProperties {
               .collect(Collectors.toSet());
     }
 
-    BeanDescription written = mapper.getSerializationConfig().introspect(type);
+    BeanDescription written = Beans.asWritten(mapper.serializationConfig(), type);
     boolean hasSetter =
         written.findProperties().stream()
             .anyMatch(each ->
@@ -269,11 +273,11 @@ final class LostProperties {
 
   private Set<String> ignoredNames(BeanDescription bean) {
     // The ignored names are known only once the properties have been collected.
-    var unused = bean.findProperties();
+    var _ = bean.findProperties();
     Set<String> ignored = new HashSet<>(bean.getIgnoredPropertyNames());
     var ofClass =
         mapper
-            .getDeserializationConfig()
+            .deserializationConfig()
             .getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
     ignored.addAll(ofClass == null ? Set.of() : ofClass.getIgnored());
     return ignored;

@@ -1,8 +1,5 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.AnnotatedField;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.lang.reflect.Field;
@@ -19,6 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /**
  * Finds an object that was read from JSON as its superclass, and so has lost fields. Unlike {@link
@@ -112,9 +112,7 @@ final class LostSubclasses {
       return;
     }
     for (BeanPropertyDefinition property :
-        mapper
-            .getSerializationConfig()
-            .introspect(mapper.constructType(written))
+        Beans.asWritten(mapper.serializationConfig(), mapper.constructType(written))
             .findProperties()) {
       AnnotatedField field = property.getField();
       boolean isAdded =

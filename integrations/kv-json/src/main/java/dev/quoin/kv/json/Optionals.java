@@ -1,18 +1,24 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.type.WritableTypeId;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.type.WritableTypeId;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.impl.UnsupportedTypeSerializer;
+import tools.jackson.databind.type.TypeFactory;
 
 /**
  * Writes an optional as an array of at most one element. Jackson's own form is the bare element,
@@ -27,29 +33,48 @@ final class Optionals {
         .addDeserializer(Optional.class, new Reader());
   }
 
-  private static final class Writer extends JsonSerializer<Object> {
+  /**
+   * Returns a module that cannot write the optionals of primitives. A value that holds one thus
+   * gets the plain form, which has {@linkplain PlainValues their format}.
+   */
+  static SimpleModule withoutPrimitives() {
+    SimpleModule module = new SimpleModule();
+    refuse(module, OptionalInt.class);
+    refuse(module, OptionalLong.class);
+    refuse(module, OptionalDouble.class);
+    return module;
+  }
+
+  /** Jackson's own reader would turn a null into an empty optional. */
+  @SuppressWarnings("unchecked") // The reader returns nothing but null.
+  private static void refuse(SimpleModule module, Class<?> optional) {
+    JavaType type = TypeFactory.unsafeSimpleType(optional);
+    String reason = optional.getName() + " is stored only in the plain form";
+    module.addSerializer(optional, new UnsupportedTypeSerializer(type, reason));
+    module.addDeserializer((Class<Object>) optional, new UnsupportedTypeDeserializer(type, reason));
+  }
+
+  private static final class Writer extends ValueSerializer<Object> {
     @Override
-    public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
-      provider
-          .findValueSerializer(Object[].class, null)
-          .serialize(((Optional<?>) value).stream().toArray(), out, provider);
+    public void serialize(Object value, JsonGenerator out, SerializationContext context) {
+      context
+          .findContentValueSerializer(Object[].class, null)
+          .serialize(((Optional<?>) value).stream().toArray(), out, context);
     }
 
     @Override
     public void serializeWithType(
-        Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer types)
-        throws IOException {
-      WritableTypeId id = types.writeTypePrefix(out, types.typeId(value, JsonToken.VALUE_STRING));
-      serialize(value, out, provider);
-      types.writeTypeSuffix(out, id);
+        Object value, JsonGenerator out, SerializationContext context, TypeSerializer types) {
+      WritableTypeId id =
+          types.writeTypePrefix(out, context, types.typeId(value, JsonToken.VALUE_STRING));
+      serialize(value, out, context);
+      types.writeTypeSuffix(out, context, id);
     }
   }
 
-  private static final class Reader extends JsonDeserializer<Optional<?>> {
+  private static final class Reader extends ValueDeserializer<Optional<?>> {
     @Override
-    public Optional<?> deserialize(JsonParser in, DeserializationContext context)
-        throws IOException {
+    public Optional<?> deserialize(JsonParser in, DeserializationContext context) {
       Object elements =
           context
               .findContextualValueDeserializer(context.constructType(Object[].class), null)

@@ -1,16 +1,6 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
-import java.io.IOException;
+import java.io.StringWriter;
 import java.sql.Timestamp;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -18,6 +8,15 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.std.StdScalarDeserializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.StdScalarSerializer;
 
 /** Writes values that Jackson would reject or shorten, for the plain form of a cached value. */
 final class PlainValues extends SimpleModule {
@@ -48,8 +47,7 @@ final class PlainValues extends SimpleModule {
         type,
         new StdScalarSerializer<T>(type) {
           @Override
-          public void serialize(T value, JsonGenerator out, SerializerProvider provider)
-              throws IOException {
+          public void serialize(T value, JsonGenerator out, SerializationContext writing) {
             out.writeString(write.apply(value));
           }
         });
@@ -57,9 +55,9 @@ final class PlainValues extends SimpleModule {
         type,
         new StdScalarDeserializer<T>(type) {
           @Override
-          public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
+          public T deserialize(JsonParser in, DeserializationContext context) {
             try {
-              return read.apply(in.getText());
+              return read.apply(in.getString());
             } catch (IllegalArgumentException | DateTimeException e) {
               throw context.instantiationException(type, e);
             }
@@ -70,22 +68,25 @@ final class PlainValues extends SimpleModule {
   /** Writes a record that is the key of a map as a string that holds its JSON. */
   @Override
   public void setupModule(SetupContext context) {
-    ObjectMapper mapper = context.getOwner();
     addKeySerializer(
         Record.class,
-        new JsonSerializer<Record>() {
+        new ValueSerializer<Record>() {
           @Override
-          public void serialize(Record key, JsonGenerator out, SerializerProvider provider)
-              throws IOException {
-            out.writeFieldName(mapper.writerFor(Object.class).writeValueAsString(key));
+          public void serialize(Record key, JsonGenerator out, SerializationContext writing) {
+            StringWriter json = new StringWriter();
+            try (JsonGenerator inner = writing.createGenerator(json)) {
+              inner.writePOJO(key);
+            }
+            out.writeName(json.toString());
           }
         });
     KeyDeserializer records =
         new KeyDeserializer() {
           @Override
-          public Object deserializeKey(String json, DeserializationContext reading)
-              throws IOException {
-            return mapper.readValue(json, Object.class);
+          public Object deserializeKey(String json, DeserializationContext reading) {
+            try (JsonParser in = reading.createParser(json)) {
+              return in.readValueAs(Object.class);
+            }
           }
         };
     context.addKeyDeserializers((type, config, bean) -> type.isRecordType() ? records : null);

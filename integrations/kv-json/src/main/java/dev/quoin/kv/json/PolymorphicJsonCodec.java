@@ -1,19 +1,18 @@
 package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.io.UncheckedIOException;
 import java.util.function.Predicate;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.TypeFactory;
 
 /**
  * A codec that stores objects of any trusted class as JSON, for caches whose values have no single
@@ -24,10 +23,11 @@ import java.util.function.Predicate;
  * changed by the time it is read. Each value is read back when it is written, and is rejected if a
  * field that is not transient differs.
  *
- * <p>Jackson's annotations apply, except for {@code JsonTypeInfo} and {@code JsonFormat}. If a
+ * <p>Jackson 3's annotations apply, except for {@code JsonTypeInfo} and {@code JsonFormat}. If a
  * value does not come back with them, it is written in a <i>plain</i> form, inside {@code
  * {"@plain":…}}. There only the annotations that omit a field apply, and an object that has no
- * constructor without parameters and no transient field is created without running one.
+ * constructor without parameters and no transient field is created without running one. A class
+ * that has only Jackson 2's version of an annotation is rejected, as {@link JsonCodec} does.
  *
  * <p>Strings, numbers, dates, times, UUIDs, optionals and the common collections are always
  * trusted. An unmodifiable collection is read as a modifiable one with the same order.
@@ -60,7 +60,10 @@ public final class PolymorphicJsonCodec implements Codec<Object> {
       ClassLoader loader, Predicate<Class<?>> trusted, String setting) {
     TrustedTypes types = new TrustedTypes(loader, trusted, setting);
     return new PolymorphicJsonCodec(
-        mapper(loader, types).annotationIntrospector(new Annotations(false)).build(),
+        mapper(loader, types)
+            .annotationIntrospector(new Annotations(false))
+            .addModule(Optionals.withoutPrimitives())
+            .build(),
         mapper(loader, types)
             .annotationIntrospector(new Annotations(true))
             .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
@@ -70,13 +73,15 @@ public final class PolymorphicJsonCodec implements Codec<Object> {
   }
 
   private static JsonMapper.Builder mapper(ClassLoader loader, TrustedTypes types) {
-    return JsonCodec.defaults()
+    return StoredFormat.builder()
         .addModule(Optionals.module())
-        .typeFactory(TypeFactory.defaultInstance().withClassLoader(loader))
-        .visibility(PropertyAccessor.GETTER, Visibility.NONE)
-        .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
-        .visibility(PropertyAccessor.SETTER, Visibility.NONE)
-        .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+        .typeFactory(TypeFactory.createDefaultInstance().withClassLoader(loader))
+        .changeDefaultVisibility(members ->
+            members
+                .withGetterVisibility(Visibility.NONE)
+                .withIsGetterVisibility(Visibility.NONE)
+                .withSetterVisibility(Visibility.NONE)
+                .withFieldVisibility(Visibility.ANY))
         .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
         // As a string, NaN in a list of numbers would be read as one.
         .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS)

@@ -1,6 +1,5 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.lang.reflect.Field;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.ClassUtil;
 
 /**
  * Compares a value with the copy that was read from its JSON. Jackson can lose data in more ways

@@ -1,6 +1,5 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds the elements of a decoded list or set in the stored array. Not thread-safe.
@@ -119,7 +119,7 @@ final class StoredElements {
   /** Skips empty values, which a stored element may lack. */
   private static void forEachScalar(JsonNode node, Consumer<JsonNode> action) {
     for (JsonNode value : JsonTrees.values(node)) {
-      if (value.isContainerNode()) {
+      if (value.isContainer()) {
         value.forEach(child -> forEachScalar(child, action));
       } else if (!JsonTrees.isEmpty(value)) {
         action.accept(value);

@@ -1,16 +1,15 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import java.io.IOException;
 import java.io.Serializable;
 import java.util.Set;
 import java.util.function.Predicate;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * The classes that JSON may name. The JDK's classes are listed one by one, because their packages
@@ -107,10 +106,9 @@ final class TrustedTypes implements Serializable {
     return new SimpleModule()
         .addDeserializer(
             Class.class,
-            new JsonDeserializer<Class<?>>() {
+            new ValueDeserializer<Class<?>>() {
               @Override
-              public Class<?> deserialize(JsonParser in, DeserializationContext context)
-                  throws IOException {
+              public Class<?> deserialize(JsonParser in, DeserializationContext context) {
                 return load(context.readValue(in, String.class));
               }
             })

@@ -2,19 +2,9 @@ package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.DatabindContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
-import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
-import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
-import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
-import com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase;
-import com.fasterxml.jackson.databind.type.MapLikeType;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +29,20 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DatabindContext;
+import tools.jackson.databind.DefaultTyping;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
+import tools.jackson.databind.jsontype.TypeIdResolver;
+import tools.jackson.databind.jsontype.impl.DefaultTypeResolverBuilder;
+import tools.jackson.databind.jsontype.impl.TypeIdResolverBase;
+import tools.jackson.databind.type.MapLikeType;
 
 /**
  * Names the class of each value of one declared type. An ID is the class's name, followed by {@code
@@ -47,6 +51,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TypeIds extends TypeIdResolverBase {
   private static final long serialVersionUID = 1L;
+
+  private static final String DATABIND = JsonNaming.class.getPackageName();
+  private static final MapperConfig<?> CONFIG =
+      StoredFormat.builder().build().serializationConfig();
 
   private static final ClassValue<String> IDS =
       new ClassValue<>() {
@@ -77,16 +85,24 @@ final class TypeIds extends TypeIdResolverBase {
   }
 
   /** Gives an ID to every value whose class could differ from its declared type, or change. */
-  static final class Builder extends ObjectMapper.DefaultTypeResolverBuilder {
+  static final class Builder extends DefaultTypeResolverBuilder {
     private static final long serialVersionUID = 1L;
 
     private final TrustedTypes types;
 
     Builder(TrustedTypes types) {
       // TypeIds checks each class itself, so the validator allows none.
-      super(ObjectMapper.DefaultTyping.NON_FINAL, BasicPolymorphicTypeValidator.builder().build());
+      super(
+          BasicPolymorphicTypeValidator.builder().build(),
+          DefaultTyping.NON_FINAL,
+          JsonTypeInfo.As.PROPERTY);
       this.types = types;
-      init(JsonTypeInfo.Id.CLASS, null).inclusion(JsonTypeInfo.As.PROPERTY);
+    }
+
+    /** A value without an ID is rejected, whatever class its declared type would default to. */
+    @Override
+    public Builder withDefaultImpl(Class<?> type) {
+      return this;
     }
 
     @Override
@@ -101,7 +117,7 @@ final class TypeIds extends TypeIdResolverBase {
 
     @Override
     protected TypeIdResolver idResolver(
-        MapperConfig<?> config,
+        DatabindContext context,
         JavaType declared,
         PolymorphicTypeValidator validator,
         Collection<NamedType> subtypes,
@@ -121,8 +137,10 @@ final class TypeIds extends TypeIdResolverBase {
 
   private static String checksum(Class<?> type) {
     CRC32 checksum = new CRC32();
-    fields(type)
-        .map(field -> nameOf(field) + ":" + field.getGenericType().getTypeName() + ";")
+    Stream.concat(
+            fields(type)
+                .map(field -> nameOf(field) + ":" + field.getGenericType().getTypeName() + ";"),
+            databindAnnotations(type))
         .sorted()
         .forEach(field -> checksum.update(field.getBytes(StandardCharsets.UTF_8)));
     return Long.toHexString(checksum.getValue());
@@ -131,10 +149,30 @@ final class TypeIds extends TypeIdResolverBase {
   /** A field with another name in JSON would be left empty. */
   private static String nameOf(Field field) {
     JsonProperty property = field.getAnnotation(JsonProperty.class);
-    JsonNaming naming = field.getDeclaringClass().getAnnotation(JsonNaming.class);
-    return field.getName()
-        + (property == null ? "" : "=" + property.value())
-        + (naming == null ? "" : "/" + naming.value().getName());
+    return field.getName() + (property == null ? "" : "=" + property.value());
+  }
+
+  /**
+   * Describes the annotations that can give a class another form. A release that lacks or ignores
+   * one must not share entries with a release that obeys it.
+   */
+  private static Stream<String> databindAnnotations(Class<?> type) {
+    AnnotatedClass bean = Beans.annotationsOf(CONFIG, CONFIG.constructType(type));
+    List<Annotated> elements = new ArrayList<>(List.of(bean));
+    bean.fields().forEach(elements::add);
+    bean.memberMethods().forEach(elements::add);
+    return elements.stream()
+        .flatMap(element ->
+            element
+                .annotations()
+                .filter(it -> it.annotationType().getPackageName().equals(DATABIND))
+                .map(it -> element.getName() + "@" + describe(it) + ";"));
+  }
+
+  private static String describe(Annotation annotation) {
+    return annotation instanceof JsonNaming naming
+        ? naming.value().getName()
+        : annotation.annotationType().getSimpleName();
   }
 
   @Override
@@ -143,12 +181,13 @@ final class TypeIds extends TypeIdResolverBase {
   }
 
   @Override
-  public String idFromValue(Object value) {
-    return idFromValueAndType(value, classOf(value));
+  public String idFromValue(DatabindContext context, Object value) {
+    return idFromValueAndType(context, value, classOf(value));
   }
 
   @Override
-  public String idFromValueAndType(@Nullable Object value, Class<?> suggested) {
+  public String idFromValueAndType(
+      DatabindContext context, @Nullable Object value, Class<?> suggested) {
     if ((value instanceof SortedSet<?> set && set.comparator() != null)
         || (value instanceof SortedMap<?, ?> sorted && sorted.comparator() != null)) {
       throw invalid("JSON cannot hold the comparator of a " + suggested.getName());

@@ -1,26 +1,24 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Carries what Jackson has skipped in a stored value over to the value that replaces it.
@@ -61,26 +59,37 @@ final class UnknownProperties {
 
   /** Returns false if the mapper is that of another format, such as CBOR. */
   boolean isJson() {
-    return JsonFactory.FORMAT_NAME_JSON.equals(mapper.getFactory().getFormatName());
+    return JsonFactory.FORMAT_NAME_JSON.equals(mapper.tokenStreamFactory().getFormatName());
   }
 
-  Outline outline(@Nullable Object value) throws IOException {
+  Outline outline(@Nullable Object value) {
     Map<JsonPointer, Object> sources = new HashMap<>();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (JsonGenerator generator =
         new JsonGeneratorDelegate(writer.createGenerator(out)) {
           @Override
-          public void writeStartObject(@Nullable Object source) throws IOException {
+          public JsonGenerator writeStartObject(@Nullable Object source) {
             super.writeStartObject(source);
+            return started(source);
+          }
+
+          @Override
+          public JsonGenerator writeStartObject(@Nullable Object source, int size) {
+            super.writeStartObject(source, size);
+            return started(source);
+          }
+
+          private JsonGenerator started(@Nullable Object source) {
             if (source != null) {
-              sources.put(getOutputContext().getParent().pathAsPointer(), source);
+              sources.put(streamWriteContext().getParent().pathAsPointer(), source);
             }
+            return this;
           }
         }) {
       writer.writeValue(generator, value);
     }
     return new Outline(
-        JsonTrees.read(mapper.getFactory(), UnsafeBytes.wrap(out.toByteArray())),
+        JsonTrees.read(mapper, UnsafeBytes.wrap(out.toByteArray())),
         sources,
         sources.values().stream().anyMatch(source -> propertiesOf(source.getClass()).hasIdentity));
   }
@@ -90,10 +99,9 @@ final class UnknownProperties {
    *
    * @param before the decoded value, or null if that cannot be written
    */
-  Bytes merge(Bytes stored, @Nullable Outline before, Outline after) throws IOException {
+  Bytes merge(Bytes stored, @Nullable Outline before, Outline after) {
     JsonPointer root = JsonPointer.empty();
-    return JsonTrees.write(
-        merge(JsonTrees.read(mapper.getFactory(), stored), before, root, after, root));
+    return JsonTrees.write(merge(JsonTrees.read(mapper, stored), before, root, after, root));
   }
 
   /** The two paths differ below an element that has changed its index. */
@@ -130,8 +138,7 @@ final class UnknownProperties {
     ObjectNode unknown = object.objectNode();
     ObjectNode common = object.objectNode();
     ObjectNode inStoredOrder = object.objectNode();
-    for (Iterator<String> names = stored.fieldNames(); names.hasNext(); ) {
-      String storedName = names.next();
+    for (String storedName : stored.propertyNames()) {
       String name =
           properties == null || object.has(storedName) || (old != null && old.has(storedName))
               ? storedName
@@ -162,7 +169,7 @@ final class UnknownProperties {
     // alias. So the known ones follow, because Jackson takes the later value. A lacking one must
     // not be last, because Jackson rejects a repeated property once it has all the arguments of a
     // constructor.
-    return unknown.<ObjectNode>setAll(lacking).setAll(common);
+    return unknown.setAll(lacking).setAll(common);
   }
 
   /**
@@ -203,8 +210,7 @@ final class UnknownProperties {
    */
   private static ObjectNode lacking(ObjectNode common, ObjectNode fresh, @Nullable JsonNode old) {
     ObjectNode lacking = fresh.objectNode();
-    for (Iterator<String> names = fresh.fieldNames(); names.hasNext(); ) {
-      String name = names.next();
+    for (String name : fresh.propertyNames()) {
       JsonNode value = fresh.get(name);
       boolean staysEmpty = old != null && JsonTrees.isEmpty(value) && value.equals(old.get(name));
       if (!common.has(name) && !staysEmpty) {

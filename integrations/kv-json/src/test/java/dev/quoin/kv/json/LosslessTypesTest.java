@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quoin.kv.Bytes;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class LosslessTypesTest {
 
@@ -52,7 +52,7 @@ class LosslessTypesTest {
   @Test
   void plainRecordIsReadBackOnlyOnceAndStillDecodesAtTheExtremes() {
     JsonCodec<Order> codec = JsonCodec.of(Order.class);
-    var unused =
+    var _ =
         codec.encode(
             order(
                 new Line("a", 1, Size.SMALL, 1, Instant.EPOCH, LocalDate.EPOCH),
@@ -97,7 +97,7 @@ class LosslessTypesTest {
   void recordThatItsConstructorWouldRejectIsRefused() {
     JsonCodec<Team> teams = JsonCodec.of(Team.class);
     Team team = new Team(new ArrayList<>(List.of("ann")));
-    var unused = teams.encode(team);
+    var _ = teams.encode(team);
     team.members().clear();
     assertThatThrownBy(() -> teams.encode(team)).hasMessageContaining("a team needs a member");
   }

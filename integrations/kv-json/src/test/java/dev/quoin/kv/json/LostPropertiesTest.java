@@ -9,7 +9,6 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.KvException;
@@ -23,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** The classes whose getters {@link JsonCodec} refuses, and the similar ones that lose nothing. */
 class LostPropertiesTest {
@@ -312,7 +312,10 @@ class LostPropertiesTest {
     Codec<Door> codec =
         JsonCodec.of(
             Door.class,
-            JsonCodec.defaults().visibility(PropertyAccessor.FIELD, Visibility.ANY).build());
+            JsonCodec.mapperBuilder()
+                .changeDefaultVisibility(
+                    it -> it.withVisibility(PropertyAccessor.FIELD, Visibility.ANY))
+                .build());
     assertThat(codec.decode(codec.encode(locked(new Door()))).isLocked()).isTrue();
   }
 }

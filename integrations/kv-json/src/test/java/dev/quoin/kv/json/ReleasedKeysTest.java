@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Compares the codec with what preview 13 wrote on Java 17. A key is found only by its bytes. */
+/** Compares the codec with what preview 14 wrote on Java 17. A key is found only by its bytes. */
 final class ReleasedKeysTest {
   private static final Map<String, Bytes> STORED = new HashMap<>();
 

@@ -4,23 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.json.ReleasePairs.Declared;
 import dev.quoin.kv.json.ReleasePairs.Pair;
 import dev.quoin.kv.json.ReleasePairs.Part;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -39,6 +28,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.type.TypeFactory;
 
 /**
  * Two releases take turns to rewrite a row. Its class is a random nesting of {@link ReleasePairs},
@@ -50,8 +47,8 @@ import org.junit.jupiter.api.Test;
  * size.
  */
 class RewriteSearchTest {
-  private static final JsonFactory FACTORY = new JsonFactory();
-  private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
   private static final List<Class<?>> CONTAINERS = List.of(List.class, Set.class, Map.class);
   private static final List<Class<?>> NUMBERS =
       List.of(Integer.class, Float.class, Double.class, BigDecimal.class);
@@ -107,7 +104,7 @@ class RewriteSearchTest {
         return level.factory.create(random.nextInt(3), text(random), create(depth + 1));
       } else if (NUMBERS.contains(level.type)) {
         String digits = ++counter + ".1" + random.nextLong(Long.MAX_VALUE);
-        return new ObjectMapper().convertValue(new BigDecimal(digits), level.type);
+        return MAPPER.convertValue(new BigDecimal(digits), level.type);
       }
       Map<String, Object> children = new HashMap<>();
       int size = levels.size() - depth > WIDE_LEVELS ? 1 : random.nextInt(1, 4);
@@ -148,16 +145,17 @@ class RewriteSearchTest {
   /** Returns a value with equality, which has one field of each part and of each number. */
   private static Object view(
       Object value, Function<Part<?>, @Nullable Object> field, Function<Number, Object> digits) {
-    if (value instanceof Part<?> part) {
-      return Arrays.asList(field.apply(part), view(part.child(), field, digits));
-    } else if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream()
-          .collect(Collectors.toMap(Map.Entry::getKey, e -> view(e.getValue(), field, digits)));
-    } else if (value instanceof Collection<?> elements) {
-      List<Object> views = elements.stream().map(each -> view(each, field, digits)).toList();
-      return value instanceof Set ? new HashSet<>(views) : views;
-    }
-    return digits.apply((Number) value);
+    return switch (value) {
+      case Part<?> part -> Arrays.asList(field.apply(part), view(part.child(), field, digits));
+      case Map<?, ?> map ->
+          map.entrySet().stream()
+              .collect(Collectors.toMap(Map.Entry::getKey, e -> view(e.getValue(), field, digits)));
+      case Collection<?> elements -> {
+        List<Object> views = elements.stream().map(each -> view(each, field, digits)).toList();
+        yield value instanceof Set ? new HashSet<>(views) : views;
+      }
+      default -> digits.apply((Number) value);
+    };
   }
 
   private static Object shared(Object value) {
@@ -228,11 +226,7 @@ class RewriteSearchTest {
   }
 
   private static JsonNode tree(Bytes json) {
-    try {
-      return JsonTrees.read(FACTORY, json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JsonTrees.read(MAPPER, json);
   }
 
   /**
@@ -248,8 +242,7 @@ class RewriteSearchTest {
                 assertThat(steps.incrementAndGet())
                     .as(() -> "steps in " + stored.toUtf8())
                     .isLessThan(stored.length()));
-    var unused =
-        JsonTrees.includes(counting, tree(writer.codec.write(writer.codec.decode(stored))));
+    var _ = JsonTrees.includes(counting, tree(writer.codec.write(writer.codec.decode(stored))));
   }
 
   @SuppressWarnings({"serial", "unchecked"}) // ArrayNode narrows the generic deepCopy

@@ -14,18 +14,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.io.IOContext;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -44,6 +34,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.io.IOContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** The JSON in these tests has apostrophes for quotes. */
 class UnknownPropertiesTest {
@@ -396,18 +395,16 @@ class UnknownPropertiesTest {
   record Weight(int grams) {}
 
   /** Needs the property that holds the weight. */
-  static final class WeightReader extends JsonDeserializer<Weight>
-      implements ContextualDeserializer {
+  static final class WeightReader extends ValueDeserializer<Weight> {
     @Override
-    public JsonDeserializer<?> createContextual(
+    public ValueDeserializer<?> createContextual(
         DeserializationContext context, BeanProperty property) {
       Objects.requireNonNull(property);
       return this;
     }
 
     @Override
-    public Weight deserialize(JsonParser parser, DeserializationContext context)
-        throws IOException {
+    public Weight deserialize(JsonParser parser, DeserializationContext context) {
       return new Weight(context.readTree(parser).get("grams").asInt());
     }
   }
@@ -575,15 +572,10 @@ class UnknownPropertiesTest {
     int parsers;
 
     @Override
-    protected JsonParser _createParser(byte[] data, int offset, int length, IOContext context)
-        throws IOException {
+    protected JsonParser _createParser(
+        ObjectReadContext reading, IOContext context, byte[] data, int offset, int length) {
       parsers++;
-      return super._createParser(data, offset, length, context);
-    }
-
-    @Override
-    public String getFormatName() {
-      return FORMAT_NAME_JSON;
+      return super._createParser(reading, context, data, offset, length);
     }
   }
 
@@ -591,7 +583,7 @@ class UnknownPropertiesTest {
   void valueWithoutUnknownPropertiesIsNotParsedAgain() {
     CountingFactory factory = new CountingFactory();
     JsonCodec<City> codec = JsonCodec.of(City.class, new ObjectMapper(factory));
-    var unused = codec.encode(codec.decode(utf8("{\"name\":\"a\"}")));
+    var _ = codec.encode(codec.decode(utf8("{\"name\":\"a\"}")));
     int plain = factory.parsers;
 
     assertThat(rewrite(codec, "{'name':'a'}", city -> new City("b"))).isEqualTo("{'name':'b'}");

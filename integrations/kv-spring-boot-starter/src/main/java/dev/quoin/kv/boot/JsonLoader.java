@@ -4,33 +4,26 @@ import dev.quoin.kv.Codec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.springframework.util.ClassUtils;
 
 /**
- * Loads kv-json and Jackson 2 from copies inside the starter's jar. They are no dependencies,
- * because Hibernate and Spring Boot change how they map JSON when they find Jackson 2 on the class
- * path.
+ * Loads kv-json and Jackson 3 from copies inside the starter's jar. They are no dependencies,
+ * because Hibernate and Spring change how they map JSON when they find Jackson's databind on the
+ * class path.
  *
- * <p>An application that has Jackson 2 itself keeps using it, so that all its annotations apply.
+ * <p>An application that has Jackson 3 itself keeps using it, so that all its annotations apply.
  * Otherwise only the package of annotations that Jackson 2 and 3 share comes from the application.
  */
 final class JsonLoader extends ClassLoader {
   private static final String COPIES = "META-INF/quoin/json/";
   private static final String CODECS = "dev.quoin.kv.json.";
-  private static final String JACKSON = "com.fasterxml.jackson.";
-  private static final String ANNOTATIONS = JACKSON + "annotation.";
+  private static final String JACKSON = "tools.jackson.";
 
   private final boolean hasOwnJackson;
 
   private JsonLoader(ClassLoader parent) {
     super("quoin-json", parent);
-    this.hasOwnJackson =
-        Stream.of(
-                "databind.ObjectMapper",
-                "datatype.jsr310.JavaTimeModule",
-                "datatype.jdk8.Jdk8Module")
-            .allMatch(name -> ClassUtils.isPresent(JACKSON + name, parent));
+    this.hasOwnJackson = ClassUtils.isPresent(JACKSON + "databind.ObjectMapper", parent);
   }
 
   /** Calls {@code PolymorphicJsonCodec.of}. */
@@ -52,10 +45,7 @@ final class JsonLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    boolean prefersCopy =
-        !hasOwnJackson
-            && (name.startsWith(CODECS) || name.startsWith(JACKSON))
-            && !name.startsWith(ANNOTATIONS);
+    boolean prefersCopy = !hasOwnJackson && (name.startsWith(CODECS) || name.startsWith(JACKSON));
     if (!prefersCopy) {
       return super.loadClass(name, resolve);
     }

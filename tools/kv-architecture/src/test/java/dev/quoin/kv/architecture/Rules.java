@@ -35,7 +35,7 @@ final class Rules {
   /** Libraries whose types stay inside one module: package pattern to the owner's name. */
   static final Map<String, String> OWNERS =
       Map.ofEntries(
-          Map.entry("com.fasterxml.jackson.databind..", "kv-json"),
+          Map.entry("tools.jackson.databind..", "kv-json"),
           Map.entry("com.github.benmanes.caffeine..", "kv-near-cache"),
           Map.entry("dev.quoin.shaded.caffeine..", "kv-near-cache"),
           Map.entry("io.opentelemetry..", "kv-opentelemetry"),

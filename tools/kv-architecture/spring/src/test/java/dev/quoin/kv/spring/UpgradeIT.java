@@ -154,12 +154,9 @@ class UpgradeIT {
     return Stream.concat(Stream.of(ReleaseJars.of(release) + "/*"), libraries).toList();
   }
 
-  /** Leaves out what only the tests depend on: kv-json and Jackson 2. */
+  /** Leaves out kv-json, on which only the tests depend. */
   private static List<String> currentClassPath() {
-    String jackson2 = ".*/com/fasterxml/jackson/(core/jackson-databind|datatype)/.*";
-    return testClassPath()
-        .filter(part -> !part.contains("/kv-json") && !part.matches(jackson2))
-        .toList();
+    return testClassPath().filter(part -> !part.contains("/kv-json")).toList();
   }
 
   private static final class Instance implements AutoCloseable {
