@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -55,6 +56,7 @@ final class StoredFormat {
                 .withCreatorVisibility(Visibility.ANY)
                 .withScalarConstructorVisibility(Visibility.ANY))
         .annotationIntrospector(new ParameterNames())
+        .addModule(new ConstructorCalls())
         .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -82,6 +84,8 @@ final class StoredFormat {
         .streamReadConstraints(LIMITS)
         .streamWriteConstraints(
             StreamWriteConstraints.builder().maxNestingDepth(LIMITS.getMaxNestingDepth()).build())
+        // A record looks up each name in a map, which is quicker with the same string.
+        .enable(TokenStreamFactory.Feature.INTERN_PROPERTY_NAMES)
         .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
         // Since Java 19, the specification of Double.toString fixes its digits. Those of Jackson's
         // own writer differ between its versions.
