@@ -71,7 +71,6 @@ final class StoredFormat {
         .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
         .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
         .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-        .disable(DateTimeFeature.ONE_BASED_MONTHS)
         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
         .defaultDateFormat(new StdDateFormat().withZeroOffsetAsZ(false))
         .addModule(new JdkValues())

@@ -102,6 +102,23 @@ final class StoredFormatTest {
   }
 
   @Test
+  void bothVersionsKeepAPropertyWithoutAViewInAnyView() throws IOException {
+    Rows.TwoConstructors row = new Rows.TwoConstructors();
+    var mapper = JsonCodec.mapperBuilder().defaultSerializationView(String.class).build();
+    assertThat(JsonCodec.of(Rows.TwoConstructors.class, mapper).encode(row).toUtf8())
+        .isEqualTo(JACKSON_2.writerWithView(String.class).writeValueAsString(row));
+  }
+
+  @Test
+  void bothVersionsRefuseAnObjectWithoutProperties() {
+    Object row = List.of(new Object());
+    assertThatThrownBy(() -> JACKSON_2.writeValueAsString(row))
+        .hasMessageContaining("No serializer");
+    assertThatThrownBy(() -> JsonCodec.of(Object.class).encode(row))
+        .hasMessageContaining("No serializer");
+  }
+
+  @Test
   void bothVersionsAcceptTheSameNesting() throws IOException {
     Object nested = List.of();
     for (int depth = 1; depth < 1_000; depth++) {
