@@ -102,8 +102,7 @@ final class View {
     try {
       ticket = environment().enter();
     } catch (KvException e) {
-      closed = true;
-      return;
+      return; // The engine is closing, and frees the reader once no call can use it.
     }
     try {
       if (end()) {
