@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,7 +97,7 @@ class RocksSuddenlyFullDiskTest {
         files.isStale = false;
 
         if (Boolean.parseBoolean(args[1])) {
-          syncWithoutAsking(engine);
+          assertNeedsReopening(() -> syncWithoutAsking(engine));
           assertNeedsReopening(engine::sync);
           Files.delete(filler);
           assertNeedsReopening(() -> engine.put(table, utf8("a"), VALUE, Durability.SYNC));
@@ -118,11 +119,15 @@ class RocksSuddenlyFullDiskTest {
     private static void syncWithoutAsking(RocksEngine engine) throws ReflectiveOperationException {
       Field db = RocksEngine.class.getDeclaredField("db");
       db.setAccessible(true);
-      assertThatThrownBy(((RocksDB) db.get(engine))::syncWal).isInstanceOf(RocksDBException.class);
+      try {
+        ((RocksDB) db.get(engine)).syncWal();
+      } catch (RocksDBException e) {
+        throw engine.health().syncFailed(e);
+      }
     }
 
-    private static void assertNeedsReopening(Runnable call) {
-      assertThatThrownBy(call::run)
+    private static void assertNeedsReopening(ThrowingCallable call) {
+      assertThatThrownBy(call)
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR))
           .hasMessageContainingAll("disk was full", "reopen the store");
