@@ -8,6 +8,7 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.JsonRecyclerPools;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationFeature;
@@ -85,6 +86,8 @@ final class StoredFormat {
             StreamWriteConstraints.builder().maxNestingDepth(LIMITS.getMaxNestingDepth()).build())
         // A record looks up each name in a map, which is quicker with the same string.
         .enable(TokenStreamFactory.Feature.INTERN_PROPERTY_NAMES)
+        // Jackson's default pool of buffers is one queue, which every call of every thread updates.
+        .recyclerPool(JsonRecyclerPools.threadLocalPool())
         .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
         // Since Java 19, the specification of Double.toString fixes its digits. Those of Jackson's
         // own writer differ between its versions.
