@@ -30,10 +30,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.cache.Cache;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
 import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.connection.BitFieldSubCommands;
 import org.springframework.data.redis.connection.BitFieldSubCommands.BitFieldType;
 import org.springframework.data.redis.connection.DataType;
 import org.springframework.data.redis.connection.ExpirationOptions;
+import org.springframework.data.redis.connection.RedisHashCommands.HashFieldSetOption;
 import org.springframework.data.redis.core.HashOperations;
 import org.springframework.data.redis.core.RedisOperations;
 import org.springframework.data.redis.core.RedisTemplate;
@@ -122,6 +124,12 @@ final class SpringDataRedisTest {
             });
   }
 
+  private void assertAllCalled(Class<?> type) {
+    assertThat(type.getMethods())
+        .filteredOn(method -> !method.isAnnotationPresent(Deprecated.class))
+        .isSubsetOf(called);
+  }
+
   private void assertExpiresInAnHour(String... keys) {
     for (String key : keys) {
       assertThat(redis.getExpire(key)).as(key).isBetween(3_000L, 3_601L);
@@ -133,9 +141,10 @@ final class SpringDataRedisTest {
     ValueOperations<String, String> values = recording(ValueOperations.class, redis.opsForValue());
     setAndGet(values);
     setWithExpiry(values);
+    setWithOptions(values);
     changeInPlace(values);
     assertThat(values.getOperations()).isSameAs(redis);
-    assertThat(called).contains(ValueOperations.class.getMethods());
+    assertAllCalled(ValueOperations.class);
   }
 
   private static void setAndGet(ValueOperations<String, String> values) {
@@ -166,6 +175,18 @@ final class SpringDataRedisTest {
     assertExpiresInAnHour("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
     assertThat(values.getAndPersist("a")).isEqualTo("x");
     assertThat(redis.getExpire("a")).isEqualTo(-1);
+  }
+
+  private void setWithOptions(ValueOperations<String, String> values) {
+    assertThat(values.set("k", "1", spec -> spec.ifPresent())).isFalse();
+    assertThat(values.set("k", "2", spec -> spec.ifAbsent().expire(HOUR))).isTrue();
+    assertThat(values.setGet("k", "3", spec -> spec.ifPresent().keepTtl())).isEqualTo("2");
+    assertExpiresInAnHour("k");
+
+    // The option IFEQ came with Redis 8.4.
+    assertThatThrownBy(() -> values.compareAndSet("k", "3", "4"))
+        .hasStackTraceContaining("syntax error");
+    assertThat(values.get("k")).isEqualTo("3");
   }
 
   private static void changeInPlace(ValueOperations<String, String> values) {
@@ -215,10 +236,10 @@ final class SpringDataRedisTest {
     }
     assertFieldsCannotExpire(hashes);
     assertThat(hashes.getOperations()).isSameAs(redis);
-    assertThat(called).contains(HashOperations.class.getMethods());
+    assertAllCalled(HashOperations.class);
   }
 
-  /** These commands came with Redis 7.4. */
+  /** These commands came with Redis 7.4 and 8.0. */
   private static void assertFieldsCannotExpire(HashOperations<String, String, String> hashes) {
     List<String> fields = List.of("a");
     List<ThrowingCallable> calls =
@@ -227,6 +248,11 @@ final class SpringDataRedisTest {
             () -> hashes.expireAt("h", Instant.now().plus(HOUR), fields),
             () -> hashes.expire("h", Expiration.from(HOUR), ExpirationOptions.none(), fields),
             () -> hashes.persist("h", fields),
+            () -> hashes.getAndDelete("h", fields),
+            () -> hashes.getAndExpire("h", Expiration.from(HOUR), fields),
+            () ->
+                hashes.putAndExpire(
+                    "h", Map.of("a", "4"), HashFieldSetOption.upsert(), Expiration.from(HOUR)),
             () -> hashes.getTimeToLive("h", fields),
             () -> hashes.getTimeToLive("h", HOURS, fields),
             () -> hashes.expiration("h").persist(),
@@ -285,8 +311,11 @@ final class SpringDataRedisTest {
 
   @Test
   void cacheManager() {
+    // By default, Spring does not wait for its writes over Lettuce, so a read could overtake them.
+    RedisCacheWriter writer =
+        RedisCacheWriter.create(connections.factory(), options -> options.immediateWrites());
     Cache cache =
-        RedisCacheManager.builder(connections.factory())
+        RedisCacheManager.builder(writer)
             .cacheDefaults(RedisCacheConfiguration.defaultCacheConfig().entryTtl(HOUR))
             .build()
             .getCache("books");
