@@ -58,6 +58,8 @@ class RedeploymentTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
+                // The JDK holds the last record type that it has linked through a soft reference.
+                "-XX:SoftRefLRUPolicyMSPerMB=0",
                 "-cp",
                 System.getProperty("java.class.path"),
                 getClass().getName(),
