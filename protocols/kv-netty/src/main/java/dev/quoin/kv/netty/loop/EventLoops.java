@@ -68,7 +68,7 @@ public final class EventLoops implements AutoCloseable {
     } catch (ClassNotFoundException e) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "Quoin needs Netty 4.2, but the application has an earlier version; import io.netty:netty-bom 4.2 before any other BOM",
+          "Quoin needs Netty 4.2, but the application has an earlier version; set io.netty:netty-bom to 4.2.22.Final or later, and import it before any other BOM",
           e);
     }
   }
