@@ -31,9 +31,8 @@ public final class RequestKeys {
       case Request.OpenSnapshot open -> open.parts().size();
       case Request.Revalidate revalidate -> revalidate.ranges().size();
       case Request.ReadSnapshot read -> count(read.read());
-      case Request.Transact transact -> {
-        yield transact.checks().size() + transact.then().size() + transact.otherwise().size();
-      }
+      case Request.Transact transact ->
+          transact.checks().size() + transact.then().size() + transact.otherwise().size();
       default -> 0;
     };
   }
