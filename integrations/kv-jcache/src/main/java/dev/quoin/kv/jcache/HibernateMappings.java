@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class HibernateMappings {
   private final MappingMetamodel model;
   private final Map<String, String> restrictions;
-  private final Map<QuoinCache<?, ?>, Map<String, String>> shapes = new IdentityHashMap<>();
+  private final IdentityHashMap<QuoinCache<?, ?>, Map<String, String>> shapes =
+      new IdentityHashMap<>();
 
   HibernateMappings(SessionFactoryImplementor factory, Map<String, String> restrictions) {
     this.model = factory.getMappingMetamodel();

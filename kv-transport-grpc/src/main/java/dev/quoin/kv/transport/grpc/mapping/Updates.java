@@ -57,17 +57,15 @@ final class Updates {
     return switch (edit) {
       case Edit.Increment increment -> sent.setIncrement(increment.delta());
       case Edit.Append append -> sent.setAppend(Values.bytes(append.suffix()));
-      case Edit.Expire expire -> {
-        yield sent.setExpire(
-            Expire.newBuilder().setExpiry(expiry(expire.expiry())).setWhen(when(expire.when())));
-      }
-      case Edit.Lease lease -> {
-        yield sent.setLease(
-            UpdateRequest.Lease.newBuilder()
-                .setActionValue(lease.action().number())
-                .setId(lease.id())
-                .setMillis(lease.millis()));
-      }
+      case Edit.Expire expire ->
+          sent.setExpire(
+              Expire.newBuilder().setExpiry(expiry(expire.expiry())).setWhen(when(expire.when())));
+      case Edit.Lease lease ->
+          sent.setLease(
+              UpdateRequest.Lease.newBuilder()
+                  .setActionValue(lease.action().number())
+                  .setId(lease.id())
+                  .setMillis(lease.millis()));
     };
   }
 

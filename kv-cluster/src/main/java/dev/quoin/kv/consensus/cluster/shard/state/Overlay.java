@@ -569,7 +569,8 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
     private int valueBytes;
     private Version version = new Version(0, 0);
 
-    MergedKeys(int keyspace, Table table, Cursor engineKeys, NavigableMap<Bytes, Change> pending) {
+    private MergedKeys(
+        int keyspace, Table table, Cursor engineKeys, NavigableMap<Bytes, Change> pending) {
       this.keyspace = keyspace;
       this.table = table;
       this.engineKeys = engineKeys;
