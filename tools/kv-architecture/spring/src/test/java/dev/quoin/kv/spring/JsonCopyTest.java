@@ -51,7 +51,8 @@ class JsonCopyTest {
   void copyIsTheJacksonThatSpringBootSelects() throws IOException {
     String file = "tools/jackson/databind/cfg/PackageVersion.class";
     try (InputStream own = ClassLoader.getSystemResourceAsStream(file);
-        InputStream copy = ClassLoader.getSystemResourceAsStream("META-INF/quoin/json/" + file + "data")) {
+        InputStream copy =
+            ClassLoader.getSystemResourceAsStream("META-INF/quoin/json/" + file + "data")) {
       assertArrayEquals(own.readAllBytes(), copy.readAllBytes());
     }
   }
@@ -69,7 +70,10 @@ class JsonCopyTest {
   @Test
   void applicationWithoutJacksonGetsTheFields() throws Exception {
     assertStores(
-        "\"shortTitle\":\"Emma\",\"pages\":474}", "kv-json", "jackson-databind", "jackson-annotations");
+        "\"shortTitle\":\"Emma\",\"pages\":474}",
+        "kv-json",
+        "jackson-databind",
+        "jackson-annotations");
   }
 
   private static void assertStores(String fields, String... missing) throws Exception {
@@ -79,8 +83,11 @@ class JsonCopyTest {
         jars.add(Path.of(part).toUri().toURL());
       }
     }
-    try (var loader = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-      var application = (Callable<?>) loader.loadClass(Application.class.getName()).getConstructor().newInstance();
+    try (var loader =
+        new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      var application =
+          (Callable<?>)
+              loader.loadClass(Application.class.getName()).getConstructor().newInstance();
       String json = (String) application.call();
       assertTrue(json.endsWith(fields), json);
     }
