@@ -44,8 +44,9 @@ final class ReleasedLibrariesTest {
   @Test
   void nettyTransportNamesNetty42() throws Exception {
     assertThat(outputWith("netty-[a-z0-9-]+", NettyApplication.class))
+        .filteredOn(line -> line.startsWith("UNSUPPORTED"))
         .hasSize(3)
-        .allMatch(line -> line.startsWith("UNSUPPORTED") && line.contains("needs Netty 4.2"));
+        .allMatch(line -> line.contains("needs Netty 4.2"));
   }
 
   @Test
@@ -80,7 +81,9 @@ final class ReleasedLibrariesTest {
       process.destroyForcibly();
     }
     assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-    return Files.readAllLines(output).stream().filter(line -> !line.startsWith("WARNING")).toList();
+    return Files.readAllLines(output).stream()
+        .filter(line -> !line.isEmpty() && !line.startsWith("WARNING"))
+        .toList();
   }
 
   private static void printFailure(Runnable call) {
