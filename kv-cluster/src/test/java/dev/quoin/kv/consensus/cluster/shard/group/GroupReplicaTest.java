@@ -188,6 +188,9 @@ class GroupReplicaTest {
     for (int i = 0; i < 500; i++) {
       write("k" + i % 50, "v" + i);
     }
+    Awaits.until(
+        "the logs release their entries",
+        () -> nodes.values().stream().allMatch(node -> node.log.group(1).firstIndex() > 100));
     TestNode restarted = start(id);
     assertThat(read(restarted, "k49", Consistency.LINEARIZABLE, 0)).isEqualTo("v499");
     return restarted;

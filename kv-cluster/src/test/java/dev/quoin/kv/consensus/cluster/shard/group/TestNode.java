@@ -62,9 +62,10 @@ final class TestNode implements GroupPeers, AutoCloseable {
   private final PeerTransport peers;
   private final ReadRounds rounds;
   private final Endpoint endpoint;
+  final SharedLog log;
   private volatile boolean closed;
 
-  /** Whether this node rejects requests for a snapshot. */
+  /** Whether this node rejects requests for a snapshot, or for the entries that it covers. */
   volatile boolean rejectsSnapshots;
 
   /** The number of snapshot requests that this node has rejected. */
@@ -80,7 +81,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
     this.nodes = nodes;
     this.peers = network.peer();
     physical = MmapLog.open(MmapLogOptions.at(directory.resolve("log")).withFileBytes(1 << 20));
-    SharedLog log = SharedLog.open(physical, 1 << 20);
+    log = SharedLog.open(physical, 1 << 20);
     DiskSpace diskSpace = new DiskSpace(platform.files(), directory, physical, 1 << 20);
     consensus =
         new MicroRaftFactory()
@@ -231,13 +232,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
       }
 
       private <T> CompletableFuture<T> begin(Function<SnapshotPeer, CompletableFuture<T>> request) {
-        TestNode other = nodes.get(node);
-        if (other != null && other.rejectsSnapshots) {
-          other.rejectedSnapshots.incrementAndGet();
-          return CompletableFuture.failedFuture(
-              KvException.notApplied(ErrorCode.UNSUPPORTED, "snapshots are disabled"));
-        }
-        return call(node, replica -> request.apply(replica.snapshots()));
+        return transfer(node, replica -> request.apply(replica.snapshots()));
       }
 
       @Override
@@ -259,7 +254,19 @@ final class TestNode implements GroupPeers, AutoCloseable {
 
   @Override
   public CompletableFuture<LogPage> entries(String node, long group, LogPage.Request request) {
-    return call(node, other -> other.entries(request));
+    return transfer(node, other -> other.entries(request));
+  }
+
+  /** A log keeps its entries until the engine's next sync, and can then stand in for a snapshot. */
+  private <T> CompletableFuture<T> transfer(
+      String node, Function<GroupReplica, CompletableFuture<T>> request) {
+    TestNode other = nodes.get(node);
+    if (other != null && other.rejectsSnapshots) {
+      other.rejectedSnapshots.incrementAndGet();
+      return CompletableFuture.failedFuture(
+          KvException.notApplied(ErrorCode.UNSUPPORTED, "snapshots are disabled"));
+    }
+    return call(node, request);
   }
 
   @Override
