@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.AbstractTypeResolver;
@@ -23,9 +24,11 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.Deserializers;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.ext.sql.JavaSqlDateSerializer;
+import tools.jackson.databind.jsontype.TypeDeserializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.Serializers;
 import tools.jackson.databind.ser.jdk.EnumSerializer;
+import tools.jackson.databind.type.ReferenceType;
 import tools.jackson.databind.util.EnumResolver;
 
 /**
@@ -71,6 +74,18 @@ final class JdkValues extends SimpleModule {
                     config.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS),
                     null,
                     EnumResolver.constructUsingToString(config, bean.getClassInfo()))
+                : null;
+          }
+
+          @Override
+          public @Nullable ValueDeserializer<?> findReferenceDeserializer(
+              ReferenceType type,
+              DeserializationConfig config,
+              BeanDescription.Supplier bean,
+              TypeDeserializer types,
+              ValueDeserializer<?> content) {
+            return type.hasRawClass(AtomicReference.class)
+                ? new AtomicReferences(type, types, content)
                 : null;
           }
 
