@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads the rows and cache entries that preview 14 wrote, and writes them again. Each line of the
@@ -32,10 +33,33 @@ final class ReleasedValuesTest {
     TimeZone.setDefault(LOCAL);
   }
 
+  /**
+   * These have several getters that match no field. Every release writes them in the order of
+   * {@link Class#getDeclaredMethods}, which differs between runs of one JVM.
+   */
+  static final List<Class<?>> UNORDERED = List.of(Rows.Acronyms.class, Rows.GetterOnly.class);
+
+  static final List<Class<?>> ORDERED =
+      Rows.ALL.stream().filter(type -> !UNORDERED.contains(type)).toList();
+
   @ParameterizedTest
-  @FieldSource("dev.quoin.kv.json.Rows#ALL")
+  @FieldSource("ORDERED")
   void rowKeepsItsBytes(Class<?> type) throws IOException {
     assertKeepTheirBytes(JsonCodec.of(type), samples("rows.tsv", type));
+  }
+
+  @ParameterizedTest
+  @FieldSource("UNORDERED")
+  <T> void rowWithoutAnOrderKeepsItsProperties(Class<T> type) throws IOException {
+    Codec<T> codec = JsonCodec.of(type);
+    JsonMapper trees = JsonMapper.shared();
+    assertThat(samples("rows.tsv", type))
+        .isNotEmpty()
+        .allSatisfy(json -> {
+          String again = codec.encode(codec.decode(Bytes.utf8(json))).toUtf8();
+          assertThat(again).hasSameSizeAs(json);
+          assertThat(trees.readTree(again)).isEqualTo(trees.readTree(json));
+        });
   }
 
   /** A cache does not trust the JDK's classes in the one that is left out. */
