@@ -12,21 +12,21 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.internal.call.BusyKeys;
+import dev.quoin.kv.internal.call.Chunks;
+import dev.quoin.kv.internal.call.Chunks.Access;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
-import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
@@ -34,9 +34,8 @@ import java.util.function.Predicate;
  * distinct keys in one keyspace. Never blocks.
  *
  * <p>One log entry after another would make an import a hundred times slower, so consecutive parts
- * take effect at one instant: reads as an {@linkplain AtomicReads atomic read}, and writes as a
- * transaction. If that is not applied, its halves run one after the other, until a part that is to
- * blame fails alone.
+ * form {@link Chunks} that take effect at one instant: reads as an {@linkplain AtomicReads atomic
+ * read}, and writes as a transaction.
  */
 record OrderedParts(
     Shards shards,
@@ -44,7 +43,7 @@ record OrderedParts(
     RoutingContext routing,
     List<Request> parts,
     ManyAnswers answers,
-    BusyKeys.Use use) {
+    Chunks chunks) {
   /** The size of the largest transaction, which every node admits. */
   private static final long MAX_BYTES = 2 << 20;
 
@@ -64,8 +63,15 @@ record OrderedParts(
       List<Request> parts,
       ManyAnswers answers,
       BusyKeys busyKeys) {
-    List<Bytes> written = parts.stream().filter(Request::isWrite).map(OrderedParts::key).toList();
-    return new OrderedParts(shards, starter, routing, parts, answers, busyKeys.begin(written));
+    List<Chunks.Command> commands = parts.stream().map(OrderedParts::command).toList();
+    String keyspace = String.valueOf(parts.getFirst().keyspace());
+    Chunks chunks = new Chunks(commands, keyspace, shards.map(), busyKeys);
+    return new OrderedParts(shards, starter, routing, parts, answers, chunks);
+  }
+
+  private static Chunks.Command command(Request part) {
+    Access write = isConditional(part) ? Access.REWRITE : Access.WRITE;
+    return new Chunks.Command(key(part), part.isWrite() ? write : Access.READ);
   }
 
   /** Returns false for an eventual pool, and if the parts leave an absent keyspace absent. */
@@ -76,96 +82,68 @@ record OrderedParts(
         : !shards.isEventual(keyspace.pool());
   }
 
+  /** Executes the remaining chunks. Those that end at once do not grow the stack. */
   void start() {
-    var _ =
-        run(0, parts.size())
-            .whenComplete((done, failure) -> use.end())
-            .exceptionally(failure -> {
-              answers.abandon(Futures.unwrap(failure));
-              return true;
-            });
+    while (chunks.hasNext()) {
+      CompletableFuture<Void> done = run(chunks.start(), chunks.next()).thenAccept(chunks::finish);
+      if (done.state() != Future.State.SUCCESS) {
+        var _ =
+            done.thenRun(this::start)
+                .exceptionally(failure -> {
+                  answers.abandon(Futures.unwrap(failure));
+                  return null;
+                });
+        return;
+      }
+    }
   }
 
-  /** Executes a range of the parts, and completes once each has its outcome. */
-  private CompletableFuture<Boolean> run(int from, int to) {
+  /** Executes a chunk, and returns how many of its first parts have their outcome. */
+  private CompletableFuture<Integer> run(int from, int end) {
+    int to = from + countFitting(parts.subList(from, end));
     if (to - from == 1) {
       return send(parts.get(from))
           .handle((answer, failure) -> {
-            if (failure == null) {
-              answers.part(from).answer(answer);
-            } else {
-              fail(from, to, failure);
+            if (failure != null) {
+              return fail(from, to, failure);
             }
-            return true;
+            answers.part(from).answer(answer);
+            return 1;
           });
     }
-    int end = from + countTogether(parts.subList(from, to));
-    if (end < to) {
-      return inTurn(from, end, to);
-    }
-    List<Request> together = parts.subList(from, to);
-    return CompletableFuture.completedFuture(together)
+    return CompletableFuture.completedFuture(parts.subList(from, to))
         .thenCompose(all -> all.stream().anyMatch(Request::isWrite) ? commit(all) : read(all))
         .handle((responses, failure) -> {
           if (failure != null) {
-            if (Futures.unwrap(failure) instanceof KvException why
-                && why.outcome() == Outcome.NOT_APPLIED) {
-              return false;
-            }
-            fail(from, to, failure);
-            return true;
+            return Futures.unwrap(failure) instanceof KvException why
+                    && why.outcome() == Outcome.NOT_APPLIED
+                ? 0
+                : fail(from, to, failure);
           }
           for (int i = 0; i < responses.size(); i++) {
             answers.part(from + i).answer(new Answer(responses.get(i), ReadToken.NOTHING));
           }
-          return !responses.isEmpty();
-        })
-        .thenCompose(isDone ->
-            isDone ? CompletableFuture.completedFuture(true) : inTurn(from, (from + to) / 2, to));
+          return responses.size();
+        });
   }
 
-  private CompletableFuture<Boolean> inTurn(int from, int middle, int to) {
-    return run(from, middle).thenCompose(done -> run(middle, to));
-  }
-
-  private void fail(int from, int to, Throwable failure) {
+  private int fail(int from, int to, Throwable failure) {
     for (int i = from; i < to; i++) {
       answers.part(i).fail(Futures.unwrap(failure));
     }
+    return to - from;
   }
 
-  /**
-   * Returns how many of the first parts to execute together. A transaction takes one round for each
-   * of its shards, and one more. If it would save none, or wait for the locks of other pipelines,
-   * only the first run goes together: reads, or writes to one shard.
-   */
-  private int countTogether(List<Request> rest) {
-    ShardMap map = shards.map();
-    KeyspaceRoute keyspace = map.keyspaces().get(keyspace());
-    Set<Long> groups = new HashSet<>();
-    long previousGroup = -1;
-    int firstRun = 0;
-    int writeRuns = 0;
-    long bytes = 0;
-    int count = 0;
-    for (Request part : rest) {
-      bytes += part.bytes();
-      if (bytes > MAX_BYTES && count > 0) {
+  private static int countFitting(List<Request> chunk) {
+    int count = 1;
+    long bytes = chunk.getFirst().bytes();
+    for (; count < chunk.size(); count++) {
+      bytes += chunk.get(count).bytes();
+      if (bytes > MAX_BYTES) {
         break;
       }
-      long group = keyspace == null ? 0 : map.shard(keyspace, key(part)).group();
-      groups.add(group);
-      long writtenGroup = part.isWrite() ? group : -1;
-      if (writtenGroup != previousGroup) {
-        writeRuns += part.isWrite() ? 1 : 0;
-        firstRun = firstRun == 0 ? count : firstRun;
-      }
-      previousGroup = writtenGroup;
-      count++;
     }
-    return firstRun == 0 || (writeRuns > groups.size() + 1 && !use.isContended())
-        ? count
-        : firstRun;
+    return count;
   }
 
   private CompletableFuture<List<Response>> read(List<Request> gets) {

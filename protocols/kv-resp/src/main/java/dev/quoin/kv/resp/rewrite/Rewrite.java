@@ -3,6 +3,7 @@ package dev.quoin.kv.resp.rewrite;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.internal.call.Chunks;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespErrors;
@@ -99,6 +100,10 @@ public final class Rewrite implements Step.Call {
 
   Bytes key() {
     return key;
+  }
+
+  Chunks.Command command() {
+    return new Chunks.Command(key, edit == null ? Chunks.Access.REWRITE : Chunks.Access.WRITE);
   }
 
   /** Returns the native edit, or null if the change has none. */

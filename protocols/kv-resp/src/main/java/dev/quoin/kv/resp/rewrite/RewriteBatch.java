@@ -1,7 +1,6 @@
 package dev.quoin.kv.resp.rewrite;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.internal.call.BusyKeys;
+import dev.quoin.kv.internal.call.Chunks;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -11,31 +10,31 @@ import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive pipelined {@link Rewrite}s, which take effect in order. They run in chunks, one after
- * another: a {@link RewriteGroup} for a single key, and a {@link RewriteTransaction} for several. A
- * chunk is halved if it is not applied, so a busy key or a bad command ends up alone, and the next
- * one is twice as large as the last that was applied. Used only on the connection's event loop.
- *
- * <p>A transaction across shards locks its keys for several rounds of replication. In a cluster, a
- * batch on {@link BusyKeys} therefore runs key by key.
+ * Consecutive pipelined {@link Rewrite}s, which take effect in order. They run in {@link Chunks}: a
+ * {@link RewriteGroup} for a single key, and a {@link RewriteTransaction} for several. Used only on
+ * the connection's event loop.
  */
 final class RewriteBatch implements Step.Call {
   private static final int MAX = 1_024;
 
+  /** The execution of one chunk. */
+  interface Chunk extends Step.Call {
+    /** Returns how many of the first rewrites have their reply. The others were not applied. */
+    int answered();
+  }
+
   private final List<Rewrite> parts = new ArrayList<>();
   private final Rewrites rewrites;
-  private BusyKeys.@Nullable Use use;
 
-  /** The node that is being asked for its shard map. */
-  private @Nullable RequestHandler asked;
+  /** The node's map, which is being refreshed if there is no chunk yet. */
+  private @Nullable RecentMap map;
 
-  private boolean runsKeyByKey;
-  private int done;
-  private int chunkSize = RewriteGroup.MAX;
-  private Step.@Nullable Call chunk;
+  private @Nullable Chunks chunks;
+  private @Nullable Chunk chunk;
 
   RewriteBatch(Rewrites rewrites, Rewrite first, Rewrite second) {
     this.rewrites = rewrites;
@@ -45,7 +44,7 @@ final class RewriteBatch implements Step.Call {
 
   @Override
   public Step.@Nullable Call combine(Step next) {
-    return use == null
+    return map == null
             && parts.size() < MAX
             && next instanceof Rewrite rewrite
             && parts.add(rewrite)
@@ -55,7 +54,7 @@ final class RewriteBatch implements Step.Call {
 
   @Override
   public Request request() {
-    return chunk == null ? parts.get(0).request() : chunk.request();
+    return chunk == null ? parts.getFirst().request() : chunk.request();
   }
 
   @Override
@@ -65,68 +64,37 @@ final class RewriteBatch implements Step.Call {
 
   @Override
   public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
-    if (use == null) {
-      use = rewrites.busyKeys.begin(parts.stream().map(Rewrite::key).toList());
-      if (use.isContended()) {
-        Boolean inCluster = rewrites.inCluster.get(node);
-        if (inCluster == null) {
-          asked = node;
-          node.handle(context, new Request.GetShardMap(0), responder);
-          return;
-        }
-        runsKeyByKey = inCluster;
+    if (map == null) {
+      map = rewrites.mapOf(node);
+      if (map.refreshIfDue(node, context, responder)) {
+        return;
       }
     }
-    chunk().dispatch(node, context, responder);
+    if (chunks == null) {
+      List<Chunks.Command> commands = parts.stream().map(Rewrite::command).toList();
+      chunks = new Chunks(commands, parts.getFirst().keyspace(), map.get(), rewrites.busyKeys);
+    }
+    if (chunk == null) {
+      chunk = chunkOf(parts.subList(chunks.start(), chunks.next()));
+    }
+    chunk.dispatch(node, context, responder);
+  }
+
+  private static Chunk chunkOf(List<Rewrite> parts) {
+    return parts.stream().allMatch(part -> part.key().equals(parts.getFirst().key()))
+        ? new RewriteGroup(parts)
+        : new RewriteTransaction(parts);
   }
 
   @Override
   public @Nullable Step onResponse(Response response, ByteBuf out) {
-    if (asked != null) {
-      runsKeyByKey = !(response instanceof Response.Failed);
-      if (!(response instanceof Response.Failed failed) || failed.code() == ErrorCode.UNSUPPORTED) {
-        rewrites.inCluster.put(asked, runsKeyByKey);
-      }
-      asked = null;
-      return this;
+    if (chunks == null || chunk == null) {
+      Objects.requireNonNull(map).update(response);
+    } else if (chunk.onResponse(response, out) == null) {
+      chunks.finish(chunk.answered());
+      chunk = null;
+      return chunks.hasNext() ? this : null;
     }
-    if (chunk().onResponse(response, out) != null) {
-      return this;
-    }
-    if (chunk instanceof RewriteTransaction transaction) {
-      done += transaction.answered();
-      chunkSize = transaction.answered() == 0 ? transaction.size() / 2 : 2 * transaction.answered();
-    }
-    if (done == parts.size()) {
-      if (use != null) {
-        use.end();
-      }
-      return null;
-    }
-    chunk = nextChunk();
     return this;
-  }
-
-  private Step.Call chunk() {
-    if (chunk == null) {
-      chunk = nextChunk();
-    }
-    return chunk;
-  }
-
-  private Step.Call nextChunk() {
-    List<Rewrite> rest = parts.subList(done, parts.size());
-    int size = runsKeyByKey ? 1 : Math.min(chunkSize, rest.size());
-    int ofOneKey = 1;
-    while (ofOneKey < Math.min(RewriteGroup.MAX, rest.size())
-        && rest.get(ofOneKey).key().equals(rest.get(0).key())) {
-      ofOneKey++;
-    }
-    if (ofOneKey < Math.min(size, RewriteGroup.MAX)) {
-      return new RewriteTransaction(rest.subList(0, size));
-    }
-    done += ofOneKey;
-    chunkSize = 2 * ofOneKey;
-    return new RewriteGroup(rest.subList(0, ofOneKey));
   }
 }

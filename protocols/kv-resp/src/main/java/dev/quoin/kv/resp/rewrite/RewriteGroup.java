@@ -19,15 +19,20 @@ import org.jspecify.annotations.Nullable;
  * Consecutive pipelined {@link Rewrite}s of one key. They keep their order, because they join that
  * key's round in order.
  */
-final class RewriteGroup implements Step.Call {
+final class RewriteGroup implements RewriteBatch.Chunk {
   /** The maximum group size, which bounds memory use: each reply may contain a previous value. */
-  static final int MAX = 16;
+  private static final int MAX = 16;
 
   private final List<Rewrite> parts;
   private final List<@Nullable Response> responses = new ArrayList<>();
 
   RewriteGroup(List<Rewrite> parts) {
-    this.parts = parts;
+    this.parts = parts.subList(0, Math.min(MAX, parts.size()));
+  }
+
+  @Override
+  public int answered() {
+    return parts.size();
   }
 
   @Override

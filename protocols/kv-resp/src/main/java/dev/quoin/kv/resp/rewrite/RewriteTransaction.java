@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * One attempt to apply rewrites of several keys in one keyspace at one instant. It reads the keys,
  * and commits their new values if they are unchanged. Increments alone need no read.
  */
-final class RewriteTransaction implements Step.Call {
+final class RewriteTransaction implements RewriteBatch.Chunk {
   /**
    * The size of the values before and after the rewrites, at which the attempt leaves out the rest.
    */
@@ -47,7 +47,7 @@ final class RewriteTransaction implements Step.Call {
   }
 
   private final String keyspace;
-  private final boolean isNative;
+  private boolean isNative;
   private List<Rewrite> parts;
   private Request request;
   private int answered;
@@ -59,23 +59,20 @@ final class RewriteTransaction implements Step.Call {
     this.request =
         isNative
             ? new Request.Transact(List.of(), parts.stream().map(this::update).toList(), List.of())
-            : new Request.GetAll(
-                keyspace,
-                parts.stream().map(Rewrite::key).distinct().toList(),
-                ReadOptions.DEFAULT);
+            : read();
+  }
+
+  private Request read() {
+    List<Bytes> keys = parts.stream().map(Rewrite::key).distinct().toList();
+    return new Request.GetAll(keyspace, keys, ReadOptions.DEFAULT);
   }
 
   private Request update(Rewrite part) {
     return new Request.Update(keyspace, part.key(), Objects.requireNonNull(part.edit()));
   }
 
-  /** Returns the number of rewrites that were attempted. */
-  int size() {
-    return parts.size();
-  }
-
-  /** Returns how many of the first rewrites have their reply. The others were not applied. */
-  int answered() {
+  @Override
+  public int answered() {
     return answered;
   }
 
@@ -101,6 +98,13 @@ final class RewriteTransaction implements Step.Call {
         }
         answer(Response.Done.INSTANCE, out);
       }
+    } else if (isNative
+        && response instanceof Response.Failed failed
+        && failed.code() == ErrorCode.CONDITION_FAILED) {
+      // An increment has met a value that is no number. Only the values show which one.
+      isNative = false;
+      request = read();
+      return this;
     } else if (!mayHelpToSplit(response)) {
       answer(response, out);
     }

@@ -23,10 +23,12 @@ public final class Rewrites {
 
   final BusyKeys busyKeys = new BusyKeys();
 
-  /** Whether each node is in a cluster, once a batch has asked it. */
-  final Map<RequestHandler, Boolean> inCluster = new ConcurrentHashMap<>();
-
+  private final Map<RequestHandler, RecentMap> maps = new ConcurrentHashMap<>();
   private final Map<Target, RewriteRound> rounds = new ConcurrentHashMap<>();
+
+  RecentMap mapOf(RequestHandler node) {
+    return maps.computeIfAbsent(node, _ -> new RecentMap());
+  }
 
   /** Submits a rewrite. Its responder is called once the rewrite has been applied or has failed. */
   void submit(Target target, RewriteRound.Member member) {

@@ -17,6 +17,8 @@ import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +44,17 @@ final class SeveralKeysTest {
   private static final int MAX_STEPS = 8;
 
   private static final Bytes A = Bytes.utf8("a");
+
+  private static final ShardMap ONE_SHARD =
+      new ShardMap(
+          "cluster",
+          1,
+          Map.of(),
+          Map.of(
+              "pool", new ShardMap.Pool("pool", List.of(new ShardMap.Shard(1, List.of(), null)))),
+          Map.of(
+              "default",
+              new ShardMap.KeyspaceRoute("default", 1, "pool", RouteRule.tag(), 480, 100)));
 
   private final ManualExecutor executor = new ManualExecutor();
 
@@ -292,31 +306,46 @@ final class SeveralKeysTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void pipelineOnTheKeysOfAnotherRunsKeyByKeyOnlyInACluster(boolean inCluster) {
+  void pipelineOnTheKeysOfOthersRunsKeyByKeyOnlyInACluster(boolean inCluster) {
     StoreHandler node = new StoreHandler();
     RespProtocol protocol = new RespProtocol(Platform.system(), Duration.ofMinutes(1));
-    List<Request> requests = new ArrayList<>();
-    String pipeline = "HINCRBY a f 1\r\nHINCRBY b f 1\r\nHINCRBY c f 1\r\n";
-    try (EmbeddedClient waiting =
-            new EmbeddedClient(protocol, (context, request, responder) -> {});
-        EmbeddedClient client =
-            new EmbeddedClient(
-                protocol,
-                (context, request, responder) -> {
-                  requests.add(request);
-                  if (inCluster && request instanceof Request.GetShardMap) {
-                    responder.answer(Response.Done.INSTANCE, true);
-                  } else {
-                    node.handle(context, request, responder);
-                  }
-                })) {
-      waiting.send(pipeline);
+    AtomicBoolean answers = new AtomicBoolean();
+    RequestHandler handler =
+        (context, request, responder) -> {
+          if (inCluster && request instanceof Request.GetShardMap) {
+            responder.answer(new Response.Mapped(ONE_SHARD), true);
+          } else if (answers.get() || request instanceof Request.GetShardMap) {
+            node.handle(context, request, responder);
+          }
+        };
+    String pipeline = "HINCRBY % f 1\r\nHINCRBY %% f 1\r\n";
+    try (EmbeddedClient waiting = new EmbeddedClient(protocol, handler);
+        EmbeddedClient client = new EmbeddedClient(protocol, handler)) {
+      waiting.send(pipeline.replace("%", "shared"));
+      answers.set(true);
 
-      assertThat(client.ask(pipeline)).isEqualTo(":1\r\n".repeat(3));
-      assertThat(requests.stream().anyMatch(Request.Transact.class::isInstance))
+      assertThat(client.ask(pipeline.replace("%", "shared"))).isEqualTo(":1\r\n".repeat(2));
+      assertThat(node.requests().stream().anyMatch(Request.Transact.class::isInstance))
           .isEqualTo(!inCluster);
-      assertThat(client.ask(pipeline)).isEqualTo(":2\r\n".repeat(3));
-      assertThat(requests).anyMatch(Request.Transact.class::isInstance);
+      assertThat(client.ask(pipeline.replace("%", "own"))).isEqualTo(":1\r\n".repeat(2));
+      assertThat(node.requests()).last().isInstanceOf(Request.Transact.class);
+    }
+  }
+
+  @Test
+  void incrementOfATextCostsItsPipelineOnlyOneMoreAttempt() {
+    StoreHandler node = new StoreHandler();
+    try (EmbeddedClient client = resp(node)) {
+      client.ask("SET k50 text\r\n");
+      String pipeline =
+          IntStream.range(0, 100).mapToObj(i -> "INCR k" + i + "\r\n").collect(joining());
+
+      assertThat(client.ask(pipeline))
+          .isEqualTo(
+              ":1\r\n".repeat(50)
+                  + "-ERR value is not an integer or out of range\r\n"
+                  + ":1\r\n".repeat(49));
+      assertThat(node.requests()).filteredOn(Request.Transact.class::isInstance).hasSize(2);
     }
   }
 
