@@ -34,6 +34,12 @@ final class RequestHistograms implements MultiCollector {
   /** Rows per request kind: queue time, latency on success, and latency for each error code. */
   private static final int ROWS = FAILURES.length + 2;
 
+  /**
+   * The row of writes that the client sends again at once, as it does when it first writes to a new
+   * keyspace. Like a redirect, they are no failure of the application's call.
+   */
+  private static final int RESENT = 2 + ErrorCode.SESSION_EXPIRED.ordinal();
+
   /** The first bucket that a value may fall into, indexed by the value's bit length. */
   private static final byte[] FIRST_BUCKET = new byte[Long.SIZE + 1];
 
@@ -80,6 +86,9 @@ final class RequestHistograms implements MultiCollector {
     long[] buckets = new long[BOUND_NANOS.length + 1];
     for (RequestKind kind : KINDS) {
       for (int outcome = 1; kind.isDataRequest() && outcome < ROWS; outcome++) {
+        if (outcome == RESENT) {
+          continue;
+        }
         long count = 0;
         for (int bucket = 0; bucket < buckets.length; bucket++) {
           long inBucket = sum(kind.ordinal() * ROWS + outcome, bucket);

@@ -2,6 +2,7 @@ package dev.quoin.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.overview.RequestTotals;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -25,5 +26,15 @@ final class TrafficTotalsTest {
     RequestTotals totals = histograms.totals(new NodeMetrics(new SimpleMeterRegistry()));
     assertThat(totals.reads()).isEqualTo(reads);
     assertThat(totals.writes()).isEqualTo(writes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SESSION_EXPIRED, 0", "UNAVAILABLE, 1"})
+  void writeThatTheClientSendsAgainAtOnceDoesNotCount(ErrorCode failure, long count) {
+    RequestHistograms histograms = new RequestHistograms();
+    histograms.ended(RequestKind.PUT, failure, 1, 1);
+    RequestTotals totals = histograms.totals(new NodeMetrics(new SimpleMeterRegistry()));
+    assertThat(totals.failures()).isEqualTo(count);
+    assertThat(totals.writes()).isEqualTo(count);
   }
 }
