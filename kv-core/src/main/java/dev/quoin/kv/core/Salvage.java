@@ -4,12 +4,14 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TransformCheck;
 import dev.quoin.kv.core.export.EngineImport;
 import dev.quoin.kv.core.export.VersionFloor;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
@@ -73,7 +75,8 @@ public final class Salvage {
    *
    * @throws KvException NOT_FOUND if there is no store, IN_USE if it is open, WRONG_ENGINE if it is
    *     a replica, UNSUPPORTED if the engine cannot read damaged stores, DAMAGED if nothing is
-   *     readable, FORMAT_TOO_NEW or IO_ERROR
+   *     readable, INVALID_ARGUMENT if the factory lacks the store's transform or secret,
+   *     FORMAT_TOO_NEW or IO_ERROR
    */
   public SalvageReport verify(VerifyListener listener) {
     SalvageFindings findings = new SalvageFindings(listener);
@@ -117,6 +120,15 @@ public final class Salvage {
           ErrorCode.NOT_FOUND,
           source + " holds a salvage that has not finished; salvage the original store again");
     }
+    StorageEngine engine = factory.openDamaged(source, platform, settings, findings);
+    if (!engine.capabilities().contains(Capability.TRANSFORMED_VALUES)) {
+      return engine;
+    }
+    // A damaged engine allows only one scan of each table, and the check uses that up.
+    try (engine) {
+      TransformCheck.run(engine);
+    }
+    findings.reset();
     return factory.openDamaged(source, platform, settings, findings);
   }
 

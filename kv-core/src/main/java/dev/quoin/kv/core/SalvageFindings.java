@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Translates an engine's findings from tables to keyspaces, and counts them. */
 final class SalvageFindings implements Consumer<Damage> {
   final VerifyListener listener;
-  final SalvagedMetadata metadata = new SalvagedMetadata();
+  SalvagedMetadata metadata = new SalvagedMetadata();
 
   /** The findings that wait until the keyspaces are known; null from then on. */
   private @Nullable List<Damage> waiting = new ArrayList<>();
@@ -39,6 +39,12 @@ final class SalvageFindings implements Consumer<Damage> {
     } else {
       translate(damage);
     }
+  }
+
+  /** Discards the waiting findings, because the engine is opened again and will repeat them. */
+  void reset() {
+    Objects.requireNonNull(waiting).clear();
+    metadata = new SalvagedMetadata();
   }
 
   /** Reports the waiting findings. Call once, after the metadata has been read. */

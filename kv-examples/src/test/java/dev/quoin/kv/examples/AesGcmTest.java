@@ -60,7 +60,6 @@ class AesGcmTest extends EngineDecoratorTck {
         ErrorCode.INVALID_ARGUMENT,
         () -> Salvage.of(new MmapEngineFactory(), directory).verify(new VerifyListener() {}),
         "transformed");
-    assertFails(ErrorCode.DAMAGED, () -> open(directory, cipher("b")), "its secret");
     try (Kv kv = open(directory, cipher("a"))) {
       assertThat(kv.keyspace("users").get(utf8("k")).orElseThrow().value()).isEqualTo(SECRET);
     }

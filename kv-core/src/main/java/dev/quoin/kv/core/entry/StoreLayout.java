@@ -7,7 +7,6 @@ import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.TransformingEngine;
 import java.nio.ByteBuffer;
 
 /**
@@ -87,11 +86,11 @@ public enum StoreLayout {
    * @param durability the durability with which to write the record, which is then synced. Only an
    *     embedded store does without if the engine cannot sync
    * @throws KvException WRONG_ENGINE if the engine has another layout; INVALID_ARGUMENT if it lacks
-   *     its transform; DAMAGED or FORMAT_TOO_NEW
+   *     its transform or secret; DAMAGED or FORMAT_TOO_NEW
    */
   public static void claim(
       StorageEngine engine, Table meta, StoreLayout wanted, Durability durability) {
-    TransformingEngine.checkDecoded(engine);
+    TransformCheck.run(engine);
     Bytes record = engine.get(meta, KEY);
     if (record != null) {
       wanted.check(record);

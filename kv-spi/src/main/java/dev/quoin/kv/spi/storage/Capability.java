@@ -40,5 +40,10 @@ public enum Capability {
    * <p>Without this capability, a store with {@code SYNC} writes with {@code BUFFERED} and then
    * calls {@link StorageEngine#sync}, whose concurrent callers should share one sync.
    */
-  COSTLY_BUFFERED_WRITES
+  COSTLY_BUFFERED_WRITES,
+  /**
+   * Values pass through a {@link TransformingEngine}. A store then checks the secret when it opens,
+   * and a cluster node needs {@code quoin.cluster.accept-plain-log}.
+   */
+  TRANSFORMED_VALUES
 }

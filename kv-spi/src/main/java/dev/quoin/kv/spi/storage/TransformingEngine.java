@@ -3,8 +3,10 @@ package dev.quoin.kv.spi.storage;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.Internal;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -18,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>It marks a new engine with an empty table. A store that is later opened without the decorator
- * then fails with {@code INVALID_ARGUMENT}, instead of taking its values for damage.
+ * then fails with {@code INVALID_ARGUMENT}, instead of taking its values for damage. So does one
+ * that is opened with a wrong secret.
+ *
+ * <p>The log of a cluster node is no part of its engines, and holds values as the clients sent
+ * them. Such a node refuses this decorator unless {@code quoin.cluster.accept-plain-log} is set.
  */
 public final class TransformingEngine extends ForwardingStorageEngine {
   /**
@@ -59,6 +65,19 @@ public final class TransformingEngine extends ForwardingStorageEngine {
           ErrorCode.INVALID_ARGUMENT,
           "the values of this store are encrypted or otherwise transformed; open it with its ValueTransform, or have its application serve it and connect to that");
     }
+  }
+
+  /** Returns whether a read has failed in the transform, and not in the engine underneath. */
+  @Internal
+  public static boolean isUndecodable(KvException failure) {
+    return failure instanceof UndecodableValueException;
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    Set<Capability> all = EnumSet.of(Capability.TRANSFORMED_VALUES);
+    all.addAll(delegate().capabilities());
+    return Collections.unmodifiableSet(all);
   }
 
   @Override
@@ -157,11 +176,19 @@ public final class TransformingEngine extends ForwardingStorageEngine {
     try {
       return transform.decode(table.name(), key, stored);
     } catch (Exception e) {
-      throw KvException.notApplied(
+      throw new UndecodableValueException(table, e);
+    }
+  }
+
+  private static final class UndecodableValueException extends KvException {
+    private static final long serialVersionUID = 1;
+
+    UndecodableValueException(Table table, Exception cause) {
+      super(
           ErrorCode.DAMAGED,
-          "the ValueTransform cannot decode a value of table %s; check that it and its secret are those that wrote the store: %s"
-              .formatted(table.name(), e),
-          e);
+          Outcome.NOT_APPLIED,
+          "the ValueTransform cannot decode a value of table %s: %s".formatted(table.name(), cause),
+          cause);
     }
   }
 

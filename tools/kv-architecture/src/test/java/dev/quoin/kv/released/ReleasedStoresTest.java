@@ -1,6 +1,7 @@
 package dev.quoin.kv.released;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -181,16 +182,21 @@ final class ReleasedStoresTest {
   }
 
   @Test
-  void encryptedStoreOpensWithAllData() throws Exception {
+  void encryptedStoreRefusesAWrongSecretAndOpensWithAllData() throws Exception {
     Release.FOURTEENTH.unpack("encrypted", directory);
-    AesGcm cipher = new AesGcm(new SecretKeySpec(utf8("a".repeat(32)).toByteArray(), "AES"));
-    MmapEngine files = MmapEngine.open(MmapOptions.at(directory.resolve("encrypted")));
-    try (Kv kv = EmbeddedKv.open(new TransformingEngine(files, cipher))) {
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> openEncrypted("b"), "the secret that wrote it");
+    try (Kv kv = openEncrypted("a")) {
       assertThat(Release.contents(kv.keyspace("users")))
           .hasSize(200)
           .allSatisfy((key, value) ->
               assertThat(value.toUtf8()).isEqualTo(key.toUtf8().replace("user", "name")));
     }
+  }
+
+  private Kv openEncrypted(String password) {
+    AesGcm cipher = new AesGcm(new SecretKeySpec(utf8(password.repeat(32)).toByteArray(), "AES"));
+    MmapEngine files = MmapEngine.open(MmapOptions.at(directory.resolve("encrypted")));
+    return EmbeddedKv.open(new TransformingEngine(files, cipher));
   }
 
   static Stream<Release> releasesBetweenTheOldestAndTheLatest() {
