@@ -59,6 +59,7 @@ final class ClusterBackend implements NodeBackend {
 
   static ClusterBackend open(
       Components parts,
+      boolean isEngineDecorated,
       NodeAssembly.Tuning tuning,
       NodeCertificates certificates,
       Closers closers) {
@@ -69,9 +70,13 @@ final class ClusterBackend implements NodeBackend {
     PeerTransport peers = peers(parts, tls);
     // The cluster closes the transport too, but only if it has started.
     closers.add(peers::close);
+    ClusterParts given =
+        parts(parts, peers)
+            .acceptsPlainLog(clusterConfig.acceptsPlainLog())
+            .checksEngineFirst(isEngineDecorated || clusterConfig.acceptsPlainLog())
+            .build();
     Cluster cluster =
-        ClusterNode.start(
-            options(parts, clusterConfig, tuning), tuning.cluster().apply(parts(parts, peers)));
+        ClusterNode.start(options(parts, clusterConfig, tuning), tuning.cluster().apply(given));
     closers.add(cluster::close);
     return new ClusterBackend(config, clusterConfig, parts, cluster);
   }
@@ -97,21 +102,20 @@ final class ClusterBackend implements NodeBackend {
     try (PeerTransport unused = peers(parts, tls(clusterConfig, parts))) {
       return ClusterNode.create(
           options(parts, clusterConfig, NodeAssembly.Tuning.DEFAULTS),
-          parts(parts, unused),
+          parts(parts, unused).build(),
           store,
           new RouteChanges(routes));
     }
   }
 
-  private static ClusterParts parts(Components parts, PeerTransport peers) {
+  private static ClusterParts.Builder parts(Components parts, PeerTransport peers) {
     return ClusterParts.builder(
             parts.consensus().get(), parts.log().get(), parts.engine().get(), peers)
         .platform(parts.platform())
         .engineSettings(parts.config().store().settings())
         .storage(parts.storageListener())
         .listener(parts.clusterListener())
-        .currentFounders(new CachedValue<>(parts.settings()::currentFounders)::get)
-        .build();
+        .currentFounders(new CachedValue<>(parts.settings()::currentFounders)::get);
   }
 
   private static ClusterOptions options(

@@ -20,6 +20,7 @@ import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.DecoratingFactory;
 import dev.quoin.kv.spi.storage.ServedAddress;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.Identity;
@@ -224,7 +225,12 @@ public final class NodeAssembly {
     NodeBackend backend =
         config.cluster() == null
             ? StandaloneBackend.open(config, parts, events, closers)
-            : ClusterBackend.open(parts, tuning, certificates, closers);
+            : ClusterBackend.open(
+                parts,
+                supplied.engine().get() instanceof DecoratingFactory,
+                tuning,
+                certificates,
+                closers);
     facts.add(backend::facts);
     facts.add(certificates::facts);
     telemetry.watch(certificates);

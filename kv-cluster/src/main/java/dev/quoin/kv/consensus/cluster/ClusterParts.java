@@ -25,6 +25,8 @@ import java.util.function.Supplier;
  * @param executions creates an observer for each replica
  * @param tombstoneGrace how long eventual replicas keep tombstones; only a simulation changes it
  * @param currentFounders the founders that the configuration names now, which may have moved
+ * @param acceptsPlainLog whether the engine may transform values, although the log does not
+ * @param checksEngineFirst whether the node tries an engine before it starts, which takes time
  */
 @Internal
 public record ClusterParts(
@@ -39,7 +41,9 @@ public record ClusterParts(
     long memoryBytes,
     Supplier<ExecutionListener> executions,
     Duration tombstoneGrace,
-    Supplier<Map<String, Endpoint>> currentFounders) {
+    Supplier<Map<String, Endpoint>> currentFounders,
+    boolean acceptsPlainLog,
+    boolean checksEngineFirst) {
   /** The default of {@link #tombstoneGrace}. */
   public static final Duration DEFAULT_TOMBSTONE_GRACE = Duration.ofHours(1);
 
@@ -65,7 +69,9 @@ public record ClusterParts(
         .memoryBytes(memoryBytes)
         .executions(executions)
         .tombstoneGrace(tombstoneGrace)
-        .currentFounders(currentFounders);
+        .currentFounders(currentFounders)
+        .acceptsPlainLog(acceptsPlainLog)
+        .checksEngineFirst(checksEngineFirst);
   }
 
   /** Collects the optional parts. Not thread-safe. */
@@ -82,6 +88,8 @@ public record ClusterParts(
     private Supplier<ExecutionListener> executions = () -> ExecutionListener.NONE;
     private Duration tombstoneGrace = DEFAULT_TOMBSTONE_GRACE;
     private Supplier<Map<String, Endpoint>> currentFounders = Map::of;
+    private boolean acceptsPlainLog;
+    private boolean checksEngineFirst;
 
     private Builder(
         ConsensusFactory consensus,
@@ -134,6 +142,16 @@ public record ClusterParts(
       return this;
     }
 
+    public Builder acceptsPlainLog(boolean acceptsPlainLog) {
+      this.acceptsPlainLog = acceptsPlainLog;
+      return this;
+    }
+
+    public Builder checksEngineFirst(boolean checksEngineFirst) {
+      this.checksEngineFirst = checksEngineFirst;
+      return this;
+    }
+
     public ClusterParts build() {
       return new ClusterParts(
           platform,
@@ -147,7 +165,9 @@ public record ClusterParts(
           memoryBytes,
           executions,
           tombstoneGrace,
-          currentFounders);
+          currentFounders,
+          acceptsPlainLog,
+          checksEngineFirst);
     }
   }
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param repairDelay how long a node must be down before its replicas are rebuilt on other nodes;
  *     zero disables that
  * @param isNetworkTrusted whether only the nodes can reach the peer port, so that it needs no TLS
+ * @param acceptsPlainLog whether the engine may transform values, although the log does not
  */
 public record ClusterConfig(
     Map<String, Endpoint> founders,
@@ -41,7 +42,8 @@ public record ClusterConfig(
     Duration maxClockSkew,
     String zone,
     Duration repairDelay,
-    boolean isNetworkTrusted) {
+    boolean isNetworkTrusted,
+    boolean acceptsPlainLog) {
   /** The cluster ID if none is configured. */
   static final String DEFAULT_ID = "quoin";
 
@@ -89,6 +91,7 @@ public record ClusterConfig(
         settings.text("repair-delay").equals("off")
             ? Duration.ZERO
             : settings.duration("repair-delay", Duration.ofSeconds(5), Duration.ofDays(365));
+    boolean acceptsPlainLog = settings.flag("accept-plain-log");
     settings.rejectUnknown();
     if (listen == null || founders.isEmpty()) {
       return null;
@@ -114,7 +117,8 @@ public record ClusterConfig(
         maxClockSkew,
         zone,
         repairDelay,
-        isTrusted);
+        isTrusted,
+        acceptsPlainLog);
   }
 
   static Map<String, Endpoint> founders(Settings settings) {

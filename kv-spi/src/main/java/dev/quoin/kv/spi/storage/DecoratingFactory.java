@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.storage;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
@@ -11,7 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Implements {@link StorageEngineFactory#decorate}. */
-record DecoratingFactory(StorageEngineFactory factory, UnaryOperator<StorageEngine> decorator)
+@Internal
+public record DecoratingFactory(
+    StorageEngineFactory factory, UnaryOperator<StorageEngine> decorator)
     implements StorageEngineFactory {
   @Override
   public String name() {

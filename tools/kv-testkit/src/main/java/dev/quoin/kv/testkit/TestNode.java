@@ -102,6 +102,8 @@ final class TestNode {
   private String text(Map<String, Endpoint> founders) {
     StringBuilder text = new StringBuilder();
     text.append("quoin.node.name = ").append(name).append('\n');
+    // A test has no setting with which to accept it, and its data is no secret.
+    text.append("quoin.cluster.accept-plain-log = true\n");
     founders.forEach(
         (node, at) -> text.append("quoin.cluster.founders.%s = \"%s\"%n".formatted(node, at)));
     settings()

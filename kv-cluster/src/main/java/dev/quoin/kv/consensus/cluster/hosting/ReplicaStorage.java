@@ -37,7 +37,8 @@ final class ReplicaStorage extends ForwardingStorageEngine {
       Path directory,
       Platform platform,
       StorageListener listener,
-      Map<String, String> settings) {
+      Map<String, String> settings,
+      boolean acceptsPlainLog) {
     Observer observer = new Observer(listener, new CopyOnWriteArrayList<>());
     StorageEngine engine;
     try {
@@ -61,7 +62,7 @@ final class ReplicaStorage extends ForwardingStorageEngine {
                   .formatted(factory.name())
               + "; change quoin.store.settings");
     }
-    checkStructure(engine);
+    check(engine, acceptsPlainLog);
     List<StorageEngine> underneath =
         observer.engines.stream().filter(it -> !it.equals(engine)).toList();
     engine.markAsReplica();
@@ -69,12 +70,13 @@ final class ReplicaStorage extends ForwardingStorageEngine {
     return underneath.isEmpty() ? engine : new ReplicaStorage(engine, underneath);
   }
 
-  /** Without checksums, a damaged page may end the process, and do so again after every start. */
-  private static void checkStructure(StorageEngine engine) {
+  private static void check(StorageEngine engine, boolean acceptsPlainLog) {
     try {
+      // Without checksums, a damaged page may end the process, and do so again after every start.
       if (!engine.capabilities().contains(Capability.CHECKSUMS)) {
         engine.verify();
       }
+      EngineCheck.check(engine, acceptsPlainLog);
     } catch (KvException e) {
       engine.close();
       throw e;

@@ -140,7 +140,8 @@ public final class Replication implements AutoCloseable {
                       at,
                       given.platform(),
                       given.storage(),
-                      given.engineSettings()),
+                      given.engineSettings(),
+                      given.acceptsPlainLog()),
               new Throttle(given.platform().clock(), TRANSFER_BYTES_PER_SECOND),
               options.snapshotEvery(),
               ReplicaOptions.defaults(options.heap())

@@ -19,6 +19,7 @@ import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogResult;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.hosting.EngineCheck;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.membership.CatalogView;
@@ -113,6 +114,9 @@ public final class ClusterNode implements Cluster {
       opened.add(directory::close);
       directory.checkComplete();
       directory.claim(parts.consensus().name());
+      if (parts.checksEngineFirst()) {
+        EngineCheck.beforeStart(parts, directory);
+      }
       CatalogFile file = new CatalogFile(platform.files(), directory.catalog());
       view.learn(file.load());
       peerNodes =
@@ -176,8 +180,9 @@ public final class ClusterNode implements Cluster {
    * it is waiting for.
    *
    * @throws KvException NOT_APPLIED, with IN_USE if the directory or the peer port is in use,
-   *     INVALID_ARGUMENT if the directory belongs to another node or the list of founders is wrong,
-   *     WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED, IO_ERROR, or UNSUPPORTED if the consensus cannot run
+   *     INVALID_ARGUMENT if the directory belongs to another node, the list of founders is wrong,
+   *     or {@link EngineCheck} refuses the engine, WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED, IO_ERROR,
+   *     or UNSUPPORTED if the consensus cannot run
    */
   public static Cluster start(ClusterOptions options, ClusterParts parts) {
     try {

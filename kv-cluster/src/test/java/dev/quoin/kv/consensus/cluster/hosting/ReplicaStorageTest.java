@@ -30,7 +30,7 @@ class ReplicaStorageTest {
 
   private StorageEngine open(StorageEngineFactory factory) {
     return ReplicaStorage.open(
-        factory, directory, Platform.system(), StorageListener.NONE, Map.of());
+        factory, directory, Platform.system(), StorageListener.NONE, Map.of(), false);
   }
 
   private static final class WithoutSync implements StorageEngineFactory {

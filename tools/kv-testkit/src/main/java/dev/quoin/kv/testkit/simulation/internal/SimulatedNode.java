@@ -229,6 +229,7 @@ public final class SimulatedNode {
             cluster ->
                 cluster.toBuilder()
                     .memoryBytes(memoryBytes)
+                    .acceptsPlainLog(true)
                     .tombstoneGrace(limits.tombstoneGrace())
                     .executions(world::newExecutionListener)
                     .build(),
@@ -261,7 +262,8 @@ public final class SimulatedNode {
             maxClockSkew(),
             layout.zone(),
             layout.repairDelay(),
-            true);
+            true,
+            false);
     StoreConfig store =
         new StoreConfig(
             options.engine().name(),
