@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.tck.Awaits;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -244,9 +245,137 @@ abstract class ConsoleEditorSuite extends ConsoleFixture {
     // The bound leaves room for a busy machine.
     assertThat(time).isLessThan(Duration.ofSeconds(10));
     browser.click(form);
-    assertThat(
-            browser.is(
-                "document.querySelector('[type=radio]:checked').value === arguments[0]", form))
-        .isTrue();
+    // The browser would take seconds to lay out the indented array.
+    assertThat(browser.eval("document.querySelector('[type=radio]:checked').value"))
+        .isEqualTo(form.equals("JSON") ? "Text" : form);
+    assertThat(browser.text("#entry").contains("too long to indent"))
+        .isEqualTo(form.equals("JSON"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void keyThatIsCreatedAgainHasNoTextOfItsEarlierEditor(boolean typesAfterTheDeletion)
+      throws Exception {
+    put("elsewhere", "b");
+    edit("phoenix", "old");
+    browser.type("textarea", " text");
+    browser.click("Delete");
+    browser.click("Delete");
+    browser.awaitText(MESSAGE, "Deleted.");
+    if (typesAfterTheDeletion) {
+      browser.type("textarea", "s");
+    }
+    create("phoenix", "new");
+    browser.click("elsewhere");
+    browser.awaitValue("b");
+    assertThat(browser.text("#unsaved")).isEmpty();
+
+    browser.click("phoenix");
+
+    browser.awaitValue("new");
+    assertThat(browser.text(MESSAGE)).isEmpty();
+  }
+
+  /** Opens an entry, and lets another client replace it just before the page checks its expiry. */
+  private void replaceBeforeTheExpiry(String key, String typed) throws Exception {
+    node.send("PUT", ENTRIES + key + "?ttl=1h", "old");
+    open("#keys/default/" + key);
+    browser.awaitValue("old");
+    if (!typed.isEmpty()) {
+      browser.type("textarea", typed);
+    }
+    node.send("PUT", ENTRIES + key + "?ttl=1h", "new");
+    browser.eval("(now => window.Date.now = () => now() + 7_200_000)(window.Date.now), null");
+  }
+
+  @Test
+  void entryThatIsReplacedBeforeItExpiresShowsTheNewValue() throws Exception {
+    replaceBeforeTheExpiry("renewed", "");
+
+    browser.awaitValue("new");
+    assertThat(browser.text("#entry .left")).startsWith("expires in");
+  }
+
+  @Test
+  void editedEntryThatIsReplacedBeforeItExpiresSaysSo() throws Exception {
+    replaceBeforeTheExpiry("renewed", " text");
+
+    browser.awaitText(MESSAGE, "Another client has changed this entry");
+    assertThat(browser.value()).isEqualTo("old text");
+    assertThat(browser.text("#entry .left")).isEmpty();
+  }
+
+  @Test
+  void saveDoesNotShowTheExpiryOfAValueThatHasReplacedIt() throws Exception {
+    edit("overtaken", "a");
+    browser.type("textarea", "b");
+    browser.hold("PUT");
+    browser.click("Save");
+    browser.awaitHeld();
+    node.send("PUT", ENTRIES + "overtaken?ttl=1h", "c");
+    browser.release(false);
+
+    browser.awaitText(MESSAGE, "another client has since changed it");
+    assertThat(browser.text("#entry .left")).isEmpty();
+  }
+
+  @Test
+  void overwriteOfAnEntryThatWasAbsentDoesNotKeepTheOtherClientsExpiry() throws Exception {
+    open("#keys/default/contested");
+    browser.awaitText(MESSAGE, "does not exist");
+    browser.type("textarea", "mine");
+    node.send("PUT", ENTRIES + "contested?ttl=1h", "theirs");
+
+    browser.click("Save");
+    browser.click("Overwrite");
+    browser.awaitText(MESSAGE, "Saved.");
+
+    assertThat(stored("contested")).isEqualTo("mine");
+    assertThat(node.get(ENTRIES + "contested").headers().firstValue("Quoin-Expires")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Save", "Text"})
+  void complaintAboutHexEndsWithTheCorrection(String control) throws Exception {
+    edit("digits", "a");
+    browser.click("Hex");
+    browser.type("textarea", " 6");
+    browser.click(control);
+    browser.awaitText(MESSAGE, "Invalid hexadecimal value");
+
+    browser.type("textarea", "2");
+
+    assertThat(browser.text(MESSAGE)).isEmpty();
+    save();
+    assertThat(stored("digits")).isEqualTo("ab");
+  }
+
+  @Test
+  void clickOnTheOpenKeyReadsItAgain() throws Exception {
+    edit("again", "one");
+    browser.awaitText("#entries", "again");
+    put("again", "two");
+
+    browser.click("again");
+
+    browser.awaitValue("two");
+  }
+
+  @Test
+  void keyboardMovesFromARowToItsEditorAndBack() throws Exception {
+    for (String key : List.of("one", "two")) {
+      node.send("PUT", "/v1/keyspaces/keyboard/entries/" + key, "1");
+    }
+    open("#keys/keyboard");
+    browser.awaitText("#entries", "two");
+
+    browser.type("#entries a", Keys.ENTER);
+    browser.awaitValue("1");
+    browser.press(Keys.TAB);
+    assertThat(browser.is("document.activeElement.closest('#entry') !== null")).isTrue();
+
+    browser.press(Keys.ESCAPE);
+    assertThat(browser.eval("document.activeElement.closest('#entries a')?.innerText"))
+        .isEqualTo("one");
   }
 }

@@ -107,4 +107,50 @@ final class ConsoleListTest extends ConsoleFixture {
     Awaits.until(() -> !browser.text("#entries").contains("plain"));
     assertThat(browser.text("#entries")).contains("(1)", "\\x281) first");
   }
+
+  @Test
+  void deletingTheOnlyEntryOfTheLastPageShowsThePageBefore() throws Exception {
+    for (int i = 100; i <= 150; i++) {
+      node.send("PUT", "/v1/keyspaces/shrinking/entries/row" + i, "1");
+    }
+    open("#keys/shrinking");
+    browser.click("Next");
+    browser.click("row150");
+    browser.awaitValue("1");
+
+    browser.click("Delete");
+    browser.click("Delete");
+
+    browser.awaitText("#entries", "row100");
+    assertThat(browser.control("Previous")).isNull();
+  }
+
+  @Test
+  void strayPercentSignInTheAddressStandsForItself() throws Exception {
+    put("z100%25", "full");
+    open("#keys/default/z100%");
+    browser.awaitValue("full");
+    node.send("DELETE", ENTRIES + "z100%25", "");
+
+    browser.eval("location.hash = '#keys/100%'");
+
+    browser.awaitText("#entries .bad", "100%");
+  }
+
+  @Test
+  void prefixWithBackslashesIsFoundAsStoredAndAsShown() throws Exception {
+    for (String key : List.of("%5C%5Csrv%5Cshare%5Cfile", "plain")) {
+      node.send("PUT", "/v1/keyspaces/paths/entries/" + key, "1");
+    }
+    open("#keys/paths");
+    for (String prefix : List.of("\\\\srv\\share", "\\\\\\\\srv\\\\share", "\\\\")) {
+      browser.fill("[name=prefix]", "\\other");
+      browser.awaitText("#entries", "\\\\ is one backslash");
+
+      browser.fill("[name=prefix]", prefix);
+
+      Awaits.until(() -> browser.text("#entries").matches("(?s)(?!.*plain).*file.*"));
+      assertThat(browser.eval("document.querySelectorAll('#entries a').length")).isEqualTo(1L);
+    }
+  }
 }

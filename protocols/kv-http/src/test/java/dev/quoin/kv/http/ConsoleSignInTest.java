@@ -20,6 +20,8 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.NumericDate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the console with users, and with the tokens of an identity provider. */
 final class ConsoleSignInTest extends ConsoleFixture {
@@ -41,6 +43,10 @@ final class ConsoleSignInTest extends ConsoleFixture {
       accounts.putRole("guest", List.of(Grant.parse("read:default/public")));
       accounts.putUser("root", "secret", List.of(Accounts.ADMIN));
       accounts.putUser("bob", "password", List.of("guest"));
+      for (String clerk : List.of("ann", "by-password", "by-token")) {
+        accounts.putUser(clerk, "password", List.of("clerk"));
+      }
+      kv.keyspace("salaries").put(Bytes.utf8("zoe"), Bytes.utf8("5000"));
       kv.keyspace("default").put(Bytes.utf8("public1"), Bytes.utf8("notice"));
     }
     provider = RsaJwkGenerator.generateJwk(2048);
@@ -54,10 +60,21 @@ final class ConsoleSignInTest extends ConsoleFixture {
 
   private String token(String subject, int seconds) throws Exception {
     JwtClaims claims = new JwtClaims();
+    claims.setStringListClaim("roles", "clerk");
+    return sign(claims, subject, seconds);
+  }
+
+  /** Returns a token as the kv command issues it, which has the roles of a stored user. */
+  private String localToken(String user, int seconds) throws Exception {
+    JwtClaims claims = new JwtClaims();
+    claims.setClaim(Accounts.LOCAL_USER_CLAIM, true);
+    return sign(claims, user, seconds);
+  }
+
+  private String sign(JwtClaims claims, String subject, int seconds) throws Exception {
     claims.setIssuer("provider");
     claims.setAudience("quoin");
     claims.setSubject(subject);
-    claims.setStringListClaim("roles", "clerk");
     claims.setExpirationTime(
         NumericDate.fromSeconds(NumericDate.now().getValue() + seconds - SKEW_SECONDS));
     JsonWebSignature signature = new JsonWebSignature();
@@ -82,20 +99,32 @@ final class ConsoleSignInTest extends ConsoleFixture {
     browser.click("Sign in");
   }
 
-  /** Signs in as ann, changes an entry, and chooses Save once her token has expired. */
-  private void editUntilTheTokenExpires() throws Exception {
+  private void openSalary() throws Exception {
     node.send("PUT", "/v1/keyspaces/salaries/entries/zoe", "5000", ROOT);
     open("#keys/salaries/zoe");
     browser.awaitText("#sign-in-view", "Password");
-    String token = token("ann", 6);
-    signIn(token);
+  }
+
+  private void awaitSalary() throws Exception {
     browser.awaitValue("5000");
     browser.awaitText("#entries", "zoe");
+  }
+
+  /** Signs in as ann, changes an entry, and chooses Save once her token has expired. */
+  private void editUntilTheTokenExpires(boolean isLocal) throws Exception {
+    openSalary();
+    String token = isLocal ? localToken("ann", 6) : token("ann", 6);
+    signIn(token);
+    awaitSalary();
+    // Otherwise the page's own check would find the expiry first.
+    browser.hold("GET v1/keyspaces$");
     browser.type("textarea", " plus bonus");
+    browser.awaitHeld();
     Awaits.until(
         () -> node.get("/v1/keyspaces", "Authorization", "Bearer " + token).statusCode() == 401);
     browser.click("Save");
     browser.awaitText(FORM_MESSAGE, "Your sign-in has ended");
+    browser.release(false);
   }
 
   private String wholePage() {
@@ -106,7 +135,7 @@ final class ConsoleSignInTest extends ConsoleFixture {
 
   @Test
   void unsavedTextSurvivesTheNextSignInOfItsUser() throws Exception {
-    editUntilTheTokenExpires();
+    editUntilTheTokenExpires(false);
     assertThat(browser.text(FORM_MESSAGE)).contains("expired", "keep your unsaved changes");
 
     signIn(token("ann", 600));
@@ -121,7 +150,7 @@ final class ConsoleSignInTest extends ConsoleFixture {
 
   @Test
   void nextUserSeesNothingOfTheLastOne() throws Exception {
-    editUntilTheTokenExpires();
+    editUntilTheTokenExpires(false);
     browser.click("Keys");
     browser.await("location.hash === '#keys'");
     assertThat(wholePage()).doesNotContain("zoe", "5000", "bonus");
@@ -161,5 +190,78 @@ final class ConsoleSignInTest extends ConsoleFixture {
 
     browser.awaitText("#sign-in-view", "Password");
     assertThat(wholePage()).doesNotContain("uptime");
+  }
+
+  @Test
+  void idlePageHidesAllDataWhenItsTokenExpires() throws Exception {
+    openSalary();
+    signIn(token("ann", 6));
+    awaitSalary();
+
+    browser.awaitText(FORM_MESSAGE, "expired");
+
+    assertThat(wholePage()).doesNotContain("zoe", "5000", "salaries");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"by-password", "by-token"})
+  void idlePageHidesAllDataWhenItsUserIsRemoved(String user) throws Exception {
+    openSalary();
+    if (user.equals("by-token")) {
+      signIn(localToken(user, 600));
+    } else {
+      signIn(user, "password");
+    }
+    awaitSalary();
+
+    String account = "/v1/keyspaces/%s/entries/user%%2F%s".formatted(Accounts.KEYSPACE, user);
+    assertThat(node.send("DELETE", account, "", ROOT).statusCode()).isEqualTo(204);
+
+    browser.awaitText(FORM_MESSAGE, "Your sign-in has ended");
+    assertThat(wholePage()).doesNotContain("zoe", "5000", "salaries");
+  }
+
+  @Test
+  void unsavedTextReturnsWhenTheUserOfATokenSignsInWithThePassword() throws Exception {
+    editUntilTheTokenExpires(true);
+
+    signIn("ann", "password");
+
+    browser.awaitValue("5000 plus bonus");
+  }
+
+  @Test
+  void storedUserDoesNotGetTheTextOfAProvidersSubjectOfThatName() throws Exception {
+    editUntilTheTokenExpires(false);
+
+    signIn("ann", "password");
+    browser.awaitText("#entries", "zoe");
+    browser.click("zoe");
+
+    browser.awaitValue("5000");
+    assertThat(wholePage()).doesNotContain("bonus");
+  }
+
+  @Test
+  void userLandsOnTheFirstKeyspaceThatTheyMayRead() throws Exception {
+    open("");
+    signIn("ann", "password");
+
+    browser.awaitText("#entries", "zoe");
+    assertThat(browser.eval("document.querySelector('[name=keyspace]').value"))
+        .isEqualTo("salaries");
+  }
+
+  @Test
+  void rejectedTokenInItsOpenFieldDoesNotOverrideAPassword() throws Exception {
+    open("");
+    browser.fill("[name=name]", "root");
+    browser.fill("[name=password]", "secret");
+    signIn(token("ann", -600));
+    browser.awaitText(FORM_MESSAGE, "expired");
+
+    browser.click("Sign in");
+
+    browser.awaitText("#nodes", "uptime");
   }
 }

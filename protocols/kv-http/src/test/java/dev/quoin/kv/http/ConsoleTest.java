@@ -2,25 +2,33 @@ package dev.quoin.kv.http;
 
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.internal.text.PercentEncoding;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the Cluster view and the layout of the console. */
 final class ConsoleTest extends ConsoleFixture {
@@ -206,5 +214,106 @@ final class ConsoleTest extends ConsoleFixture {
       browser.awaitText("#entries", "lasting");
       assertThat(browser.text("#stale")).isEmpty();
     }
+  }
+
+  @Test
+  void entriesOfAnEventualPoolAreCreatedSavedAndDeleted() throws Exception {
+    String entry = "/v1/keyspaces/carts/entries/ann";
+    assertThat(node.send("PUT", "/v1/pools/loose?mode=eventual&shards=1", "").statusCode())
+        .isEqualTo(201);
+    assertThat(node.send("PUT", "/v1/keyspaces/carts?pool=loose", "").statusCode()).isEqualTo(201);
+    Awaits.until(() -> node.get(entry).statusCode() == 404);
+    open("#keys/carts");
+
+    browser.click("New entry");
+    browser.fill("[name=key]", "ann");
+    browser.fill("textarea", "tea");
+    browser.fill("[name=ttl]", "1h");
+    browser.click("Save");
+    browser.awaitText(MESSAGE, "Saved.");
+    assertThat(browser.text(MESSAGE)).contains("cannot detect a concurrent change");
+    Instant expiry = expiryOf(entry);
+
+    browser.type("textarea", ", milk");
+    browser.click("Save");
+    browser.awaitText(MESSAGE, "Saved.");
+    assertThat(node.get(entry).body()).asString().isEqualTo("tea, milk");
+    assertThat(expiryOf(entry)).isCloseTo(expiry, within(1, ChronoUnit.MINUTES));
+
+    node.send("PUT", entry, "coffee");
+    browser.type("textarea", ", sugar");
+    browser.click("Save");
+    browser.click("Overwrite");
+    browser.awaitText(MESSAGE, "Saved.");
+    assertThat(node.get(entry).body()).asString().isEqualTo("tea, milk, sugar");
+
+    browser.click("Delete");
+    browser.click("Delete");
+    browser.awaitText(MESSAGE, "Deleted.");
+    assertThat(node.get(entry).statusCode()).isEqualTo(404);
+    node.change(new CatalogCommand.DropKeyspace("carts"));
+  }
+
+  private Instant expiryOf(String entry) throws Exception {
+    return Instant.parse(node.get(entry).headers().firstValue("Quoin-Expires").orElseThrow());
+  }
+
+  @Test
+  void listAndEntryRecoverWithTheMajority(@TempDir Path directory) throws Exception {
+    String first =
+        """
+        }, quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {
+          founders { n1 = "localhost:%s", n2 = "localhost:%s" }, shards = 1, heartbeat = 50 ms
+        """
+            .formatted(FreePorts.next(1), FreePorts.next(1));
+    String second = first.replace("name = n1", "name = n2");
+    try (WebNode survivor = WebNode.start(directory.resolve("1"), first)) {
+      try (WebNode _ = WebNode.start(directory.resolve("2"), second)) {
+        Awaits.until(() -> survivor.send("PUT", ENTRIES + "lasting", "value").statusCode() == 204);
+      }
+      Awaits.until(() -> survivor.get(ENTRIES + "lasting?timeout=1s").statusCode() == 503);
+      browser.open("localhost", survivor, "#keys/default/lasting");
+      browser.awaitText("#entries .bad", " ");
+      browser.awaitText(MESSAGE, "Retry");
+
+      try (WebNode _ = WebNode.start(directory.resolve("2"), second)) {
+        browser.awaitText("#entries", "lasting");
+        browser.awaitValue("value");
+      }
+    }
+  }
+
+  @Test
+  void firstWritesToANewKeyspaceAreNoFailuresInTheChart(@TempDir Path directory) throws Exception {
+    int port = FreePorts.next(1);
+    String settings =
+        """
+        }, quoin.listeners.main.endpoint = "localhost:%s", quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {
+          founders.n1 = "localhost:%s", shards = 1, heartbeat = 50 ms
+        """
+            .formatted(port, FreePorts.next(1));
+    try (WebNode fresh = WebNode.start(directory, settings);
+        Kv kv =
+            KvClient.builder()
+                .transport(NettyTransport.client())
+                .endpoints("localhost:" + port)
+                .build()) {
+      // The node begins to count at the first request for its overview.
+      Awaits.until(() -> fresh.send("PUT", ENTRIES + "first", "1").statusCode() == 204);
+      browser.open("localhost", fresh, "");
+      browser.awaitText(".chart dd", "/s");
+
+      kv.keyspace("loaded").put(Bytes.utf8("key"), Bytes.utf8("value"));
+
+      assertThat(fresh.get("/metrics").body()).asString().contains("outcome=\"session_expired\"");
+      Awaits.until(() -> traffic(fresh, "writesPerSecond").anyMatch(rate -> rate > 0));
+      assertThat(traffic(fresh, "failuresPerSecond")).containsOnly(0.0);
+    }
+  }
+
+  /** Returns one series of the charts. */
+  private static DoubleStream traffic(WebNode of, String series) throws Exception {
+    return WebNode.json(of.get("/v1/cluster")).get("traffic").findValues(series).stream()
+        .mapToDouble(JsonNode::asDouble);
   }
 }

@@ -1,5 +1,5 @@
 /** The HTTP client for the node that served this page, and the user whom it speaks for. */
-import {fromText} from './bytes.js';
+import {fromJson, fromText, toText} from './bytes.js';
 
 const STORAGE_KEY = 'quoin.login';
 const TIMEOUT_MILLIS = 10_000;
@@ -10,6 +10,11 @@ export class ApiError extends Error {
     super(problem.detail ?? `status ${status}`);
     this.status = status;
     this.outcome = problem.outcome;
+  }
+
+  /** Whether the same request may succeed later. */
+  get isTransient() {
+    return this.status === 0 || (this.status >= 500 && this.status !== 501);
   }
 
   /** Whether a write that failed in this way may have been applied. A proxy reports no outcome. */
@@ -73,8 +78,11 @@ export async function signInWithToken(token) {
   const header = `Bearer ${token}`;
   await check(header);
   // The node has verified the claims.
-  const {iss, sub} = JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')));
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({header, user: JSON.stringify([iss, sub])}));
+  const claims = JSON.parse(toText(fromJson({base64: token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')})));
+  // A token of kv names the same user as a password does. A provider's subject of that name is another person.
+  const isLocal = claims.iss === 'quoin' || claims.quoin_user === true;
+  const identity = isLocal ? [claims.sub] : [claims.iss, claims.sub];
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({header, user: JSON.stringify(identity)}));
 }
 
 const check = (authorization) => send('GET', '/v1/keyspaces', {authorization});

@@ -47,8 +47,9 @@ export function toPath(bytes) {
   }).join('');
 }
 
+/** Reverses {@link toPath}. A percent sign without two hexadecimal digits stands for itself. */
 export function fromPath(path) {
-  return Uint8Array.from(path.match(/%..|[^%]/g) ?? [], (part) =>
+  return Uint8Array.from(path.match(/%[0-9a-f]{2}|./gi) ?? [], (part) =>
     part.length === 1 ? part.charCodeAt(0) : parseInt(part.slice(1), 16));
 }
 

@@ -53,15 +53,30 @@ function setText(id, text) {
   }
 }
 
-/** Refreshes the cluster view. In other views, or without permission, only checks liveness. */
+/** Fails if the node is down or the sign-in has ended. Returns whether the user may still read the Keys view. */
+async function checkAccess() {
+  if (user() === null) {
+    await callApi('GET', '/livez');
+    return true;
+  }
+  await callApi('GET', '/v1/keyspaces');
+  // The token of a removed user stays valid, but loses its rights.
+  return view !== 'keys' || keys.isStillReadable();
+}
+
+/** Refreshes the cluster view. In other views, in a hidden tab or without permission, only checks access. */
 async function tick() {
   clearTimeout(timer);
-  if (!document.hidden && view !== 'sign-in') {
-    const showsCluster = view === 'cluster' && mayViewCluster;
-    await polls.run(showsCluster ? cluster.read : () => callApi('GET', '/livez'), (result) => {
+  if (view !== 'sign-in' && (!document.hidden || user() !== null)) {
+    const showsCluster = view === 'cluster' && mayViewCluster && !document.hidden;
+    await polls.run(showsCluster ? cluster.read : checkAccess, (result) => {
       showConnection();
       if (showsCluster) {
         cluster.show(result);
+      } else if (!result) {
+        endSignIn('you may no longer read these entries');
+      } else if (view === 'keys') {
+        keys.retry();
       }
     }, pollFailed);
   }
@@ -115,11 +130,18 @@ function forgetOwner() {
   owner = null;
 }
 
-onSignIn((reason) => {
+function endSignIn(reason) {
   if (view !== 'sign-in') {
     showSignIn(reason === null ? '' : `Your sign-in has ended: ${reason}.`
       + (keys.hasUnsaved() ? ' Sign in as the same user to keep your unsaved changes.' : ''));
   }
+}
+
+onSignIn(endSignIn);
+
+// The token would take precedence over the password that the user has just typed.
+form.elements.password.addEventListener('input', () => {
+  form.elements.token.value = '';
 });
 
 form.addEventListener('submit', async (event) => {
@@ -135,6 +157,9 @@ form.addEventListener('submit', async (event) => {
       : signInWithPassword(name.value, password.value));
   } catch (failure) {
     message.textContent = failure.message;
+    if (!failure.isTransient) {
+      token.value = '';
+    }
     return;
   } finally {
     button.disabled = false;

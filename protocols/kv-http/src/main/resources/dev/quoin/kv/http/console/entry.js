@@ -1,4 +1,4 @@
-import {Latest} from './api.js';
+import {ApiError, Latest} from './api.js';
 import {areEqual, fromText} from './bytes.js';
 import {bytes as size, confirm, duration, el} from './dom.js';
 import {shownKey} from './notation.js';
@@ -10,9 +10,16 @@ const MAX_VALUE_BYTES = 1 << 20;
 
 const UNADDRESSABLE = "Browsers cannot request this key. Use 'kv get', 'kv put' or 'kv del' instead.";
 const RECREATE = 'Saving creates it again, and it then never expires unless you enter a time.';
+const CHANGED = 'Another client has changed this entry.';
 
 const note = (text) => ({text, isBad: false, actions: []});
 const problem = (text, ...actions) => ({text, isBad: true, actions});
+
+/** A problem with the input, which the next edit may correct. */
+const mistake = (text, ...actions) => ({...problem(text, ...actions), endsWithEdit: true});
+
+const caveat = (write) => write?.isAtomic === false
+  ? ' This keyspace is in an eventual pool, where the console cannot detect a concurrent change.' : '';
 
 /**
  * The editor of one entry, or of a new one. Its fields below are its whole state, and `render`
@@ -45,7 +52,7 @@ export class Editor {
     this.key = key;
     this.listener = listener;
     this.#stored = key === null ? null : undefined;
-    this.value = new ValueField((text) => this.#report(problem(text)));
+    this.value = new ValueField((text) => this.#report(mistake(text)));
     this.title = el('h2', {tabindex: -1});
     this.name = el('input', {name: 'key', required: true, autocapitalize: 'none', spellcheck: 'false'});
     this.nameLabel = el('label', {}, 'Key ', this.name);
@@ -72,6 +79,11 @@ export class Editor {
 
   get isUnsaved() {
     return this.#isEdited || this.#writing !== null;
+  }
+
+  /** Whether the editor shows a value that it has read from the store or written to it. */
+  get hasValue() {
+    return Boolean(this.#stored);
   }
 
   focus() {
@@ -134,12 +146,25 @@ export class Editor {
 
   #checkExpiry() {
     this.#reads.run(() => readEntry(this.keyspace, this.key, 'HEAD'), (found) => {
-      this.#stored = found && {...this.#stored, expiresAt: found.expiresAt};
+      if (this.#takeExpiry(found)) {
+        return;
+      }
       if (found === null) {
         this.#report(note(`This entry has expired. ${RECREATE}`));
-        this.listener.written();
+      } else if (this.#isEdited) {
+        this.#report(problem(CHANGED, ['Reload', () => this.#read()]));
+      } else {
+        this.#read();
       }
+      this.listener.written();
     }, () => this.#renderExpiry());
+  }
+
+  /** Returns whether a response describes the value on the screen. The expiry of any other is not shown. */
+  #takeExpiry(found) {
+    const isSame = found?.tag === this.#stored.tag;
+    this.#stored = found && {...this.#stored, expiresAt: isSame ? found.expiresAt : null};
+    return isSame;
   }
 
   #edited(event) {
@@ -147,7 +172,8 @@ export class Editor {
       this.#edits++;
       this.#reads.cancel();
       // What a failed save has reported still holds.
-      this.#report(this.#notice?.isBad || this.#stored === null ? this.#notice : null);
+      const holds = !this.#notice?.endsWithEdit && (this.#notice?.isBad || this.#stored === null);
+      this.#report(holds ? this.#notice : null);
     }
   }
 
@@ -159,6 +185,13 @@ export class Editor {
       this.#notice = problem(UNADDRESSABLE);
       this.#render();
     } else {
+      this.#read();
+    }
+  }
+
+  /** Repeats a read that has failed for a reason that may have passed. */
+  retry() {
+    if (this.#notice?.isTransient && !this.isUnsaved) {
       this.#read();
     }
   }
@@ -175,7 +208,8 @@ export class Editor {
       this.value.set(found === null || isTooLarge ? new Uint8Array() : found.bytes);
       this.#report(found === null ? note('This entry does not exist. Save to create it.')
         : isTooLarge ? note("This value is too large to display. Use 'kv get'.") : null);
-    }, (failure) => this.#report(problem(failure.message, ['Retry', () => this.#read()])));
+    }, (failure) => this.#report(
+      {...problem(failure.message, ['Retry', () => this.#read()]), isTransient: failure.isTransient}));
   }
 
   #discard() {
@@ -198,7 +232,7 @@ export class Editor {
     this.#reads.cancel();
     this.#writing = progress;
     this.#report(null);
-    const notice = await task().catch((failure) => problem(
+    const notice = await task().catch((failure) => !(failure instanceof ApiError) ? mistake(failure.message) : problem(
       failure.isInDoubt ? `The entry may or may not have been ${participle}. Try again. ${failure.message}`
         : failure.status === 401 ? `The entry was not ${participle}, because your sign-in had ended.`
           : failure.message));
@@ -216,32 +250,33 @@ export class Editor {
   #save({overwrites = false, allowsInvalidJson = false}) {
     this.#write('Saving…', 'saved', async () => {
       const key = this.key ?? fromText(this.name.value);
-      const draft = {key, bytes: this.value.read(), ttl: this.ttl.value, edits: this.#edits};
+      // An empty field means what its placeholder says, even if another client has created the entry since.
+      const expiry = this.ttl.value || (this.#stored === null ? 'never' : 'keep');
+      const draft = {key, bytes: this.value.read(), ttl: this.ttl.value, expiry, edits: this.#edits};
       const fault = allowsInvalidJson ? null : this.value.jsonFault(draft.bytes);
       if (!this.element.reportValidity() || !isAddressable(key)) {
-        return isAddressable(key) ? null : problem(UNADDRESSABLE);
+        return isAddressable(key) ? null : mistake(UNADDRESSABLE);
       } else if (fault !== null) {
-        return problem(`The value is no longer valid JSON: ${fault}`,
+        return mistake(`The value is no longer valid JSON: ${fault}`,
           ['Save anyway', () => this.#save({overwrites, allowsInvalidJson: true})]);
       }
-      let tag = await this.#put(draft, this.#stored);
-      if (tag === null) {
+      let written = await this.#put(draft, this.#stored);
+      if (written === null) {
         const found = await readEntry(this.keyspace, key);
         const isOwn = found !== null && this.#inDoubt.some((write) =>
           areEqual(write.key, key) && areEqual(write.bytes, found.bytes));
-        tag = isOwn || (overwrites && found !== null) ? await this.#put(draft, found) : null;
-        if (tag === null) {
+        written = isOwn || (overwrites && found !== null) ? await this.#put(draft, found) : null;
+        if (written === null) {
           return this.#conflict(found, () => this.#save({overwrites: true, allowsInvalidJson}));
         }
       }
-      return this.#saved(draft, tag);
+      return this.#saved(draft, written);
     });
   }
 
   async #put(draft, expected) {
     try {
-      const ttl = draft.ttl || (expected === null ? 'never' : 'keep');
-      return await putEntry(this.keyspace, draft.key, expected, draft.bytes, ttl);
+      return await putEntry(this.keyspace, draft.key, expected, draft.bytes, draft.expiry);
     } catch (failure) {
       if (failure.isInDoubt) {
         this.#inDoubt.push(draft);
@@ -256,26 +291,29 @@ export class Editor {
       return problem(`Your changes were not saved, because the entry has expired or been deleted. ${RECREATE}`);
     }
     return this.key === null
-      ? problem('An entry with this key already exists.')
-      : problem('Another client has changed this entry. Your changes were not saved.',
+      ? mistake('An entry with this key already exists.')
+      : problem(`${CHANGED} Your changes were not saved.`,
         ['Reload', () => this.#read()], ['Overwrite', overwrite]);
   }
 
-  async #saved({key, bytes, ttl, edits}, tag) {
+  async #saved({key, bytes, ttl, edits}, written) {
     this.key = key;
     this.nameLabel.remove();
     this.#inDoubt = [];
     this.#savedEdits = edits;
-    this.#stored = {bytes, tag, expiresAt: ttl ? null : this.#stored?.expiresAt ?? null};
+    this.#stored = {bytes, tag: written.tag, expiresAt: ttl ? null : this.#stored?.expiresAt ?? null};
     this.value.saved(bytes);
     if (this.ttl.value === ttl) {
       this.ttl.value = '';
     }
     // The write has succeeded even if its expiry cannot be read.
     const found = await readEntry(this.keyspace, key, 'HEAD').catch(() => this.#stored);
-    this.#stored = found && {...this.#stored, expiresAt: found.expiresAt};
-    return note(found === null ? `The entry was saved, but has since expired or been deleted. ${RECREATE}`
-      : this.#isEdited ? 'What you have typed since you chose Save is not saved yet.' : 'Saved.');
+    if (this.#takeExpiry(found)) {
+      return note((this.#isEdited ? 'What you have typed since you chose Save is not saved yet.' : 'Saved.')
+        + caveat(written));
+    }
+    return found === null ? note(`The entry was saved, but has since expired or been deleted. ${RECREATE}`)
+      : problem('The entry was saved, but another client has since changed it.', ['Reload', () => this.#read()]);
   }
 
   async #delete() {
@@ -284,12 +322,15 @@ export class Editor {
       return;
     }
     this.#write('Deleting…', 'deleted', async () => {
-      const isDeleted = await deleteEntry(this.keyspace, this.key, expected);
-      if (!isDeleted && await readEntry(this.keyspace, this.key, 'HEAD') !== null) {
-        return problem('Another client has changed this entry. It was not deleted.', ['Reload', () => this.#read()]);
+      const edits = this.#edits;
+      const deleted = await deleteEntry(this.keyspace, this.key, expected);
+      if (deleted === null && await readEntry(this.keyspace, this.key, 'HEAD') !== null) {
+        return problem(`${CHANGED} It was not deleted.`, ['Reload', () => this.#read()]);
       }
       this.#stored = null;
-      return note(`${isDeleted ? 'Deleted.' : 'This entry no longer exists.'} ${RECREATE}`);
+      // The text stays on the screen, but the user no longer wants it saved.
+      this.#savedEdits = edits;
+      return note(`${deleted ? 'Deleted.' : 'This entry no longer exists.'} ${RECREATE}${caveat(deleted)}`);
     });
   }
 }

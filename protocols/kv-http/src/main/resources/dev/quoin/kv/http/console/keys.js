@@ -4,12 +4,10 @@ import {byId, el, replace} from './dom.js';
 import {Editor} from './entry.js';
 import * as list from './list.js';
 import {shownKey} from './notation.js';
+import {isAddressable, isForbidden} from './stored.js';
 
 /** Stands for the key of a new entry in an address. No encoded key has this character. */
 const NEW = '+';
-
-/** On narrow screens the editor replaces the list, so the focus must move to the editor. */
-const NARROW = matchMedia('(max-width: 900px)');
 
 const panel = byId('entry');
 
@@ -21,14 +19,14 @@ const addressOf = ({keyspace, key}) => list.link(keyspace, key === null ? NEW : 
 
 /** Shows a keyspace, and opens an entry if the address also has a key. */
 export function open(name, key) {
-  const keyspace = name ? decodeURIComponent(name) : null;
+  const keyspace = name ? new TextDecoder().decode(fromPath(name)) : null;
   display(key ? editorOf(keyspace, key === NEW ? null : fromPath(key)) : null);
   list.open(keyspace);
 }
 
 function editorOf(keyspace, key) {
   const address = addressOf({keyspace, key});
-  const found = Array.from(editors).find((each) => addressOf(each) === address);
+  const found = Array.from(editors).findLast((each) => addressOf(each) === address);
   const editor = found ?? new Editor(keyspace, key, {changed, written});
   editors.add(editor);
   editor.refresh();
@@ -40,9 +38,7 @@ function display(editor) {
   const content = editor?.element ?? el('p', {class: 'hint'}, 'Select a key to see its value.');
   if (!content.isConnected) {
     panel.replaceChildren(content);
-    if (editor !== null && (NARROW.matches || editor.key === null)) {
-      editor.focus();
-    }
+    editor?.focus();
   }
   changed();
 }
@@ -50,7 +46,8 @@ function display(editor) {
 /** Brings the rest of the view in line with the editors. */
 function changed() {
   for (const editor of editors) {
-    if (editor !== current && !editor.isUnsaved) {
+    // A new entry that has been saved replaces an earlier editor of its key.
+    if (editor !== current && (!editor.isUnsaved || (current !== null && addressOf(editor) === addressOf(current)))) {
       editors.delete(editor);
     }
   }
@@ -77,6 +74,18 @@ export function refresh() {
   list.refresh();
 }
 
+/** Repeats the reads that have failed for a reason that may have passed. */
+export function retry() {
+  current?.retry();
+  list.retry();
+}
+
+/** Returns false if the node now denies the open entry, or else the first one of the list. */
+export async function isStillReadable() {
+  const shown = current?.hasValue ? current : list.firstEntry();
+  return shown === null || !isAddressable(shown.key) || !await isForbidden(shown.keyspace, shown.key);
+}
+
 export const hasUnsaved = () => Array.from(editors).some((editor) => editor.isUnsaved);
 
 /** Takes all data off the page, but remembers the unsaved text and the place in the list. */
@@ -92,6 +101,18 @@ export function forget() {
   list.forget();
 }
 
+// A link to the current address causes no navigation.
+byId('entries').addEventListener('click', (event) => {
+  if (event.target.closest('a')?.hash === location.hash) {
+    refresh();
+    current.focus();
+  }
+});
+panel.addEventListener('keydown', (event) => {
+  if (event.key === 'Escape') {
+    list.focus();
+  }
+});
 byId('refresh').addEventListener('click', refresh);
 byId('new-entry').addEventListener('click', () => {
   location.hash = list.link(byId('filter').elements.keyspace.value, NEW);

@@ -12,6 +12,8 @@ const STORAGE_KEY = 'quoin.place';
 /** The keyspaces that Quoin keeps for itself, which are no place to start. */
 const INTERNAL = /^(_|quoin\.|locks$)/;
 
+const ESCAPES = String.raw` In a prefix, \\ is one backslash, and \xff is a byte in hexadecimal.`;
+
 const {keyspace: choice, prefix} = byId('filter').elements;
 const reads = new Latest();
 
@@ -23,6 +25,9 @@ let place = JSON.parse(sessionStorage.getItem(STORAGE_KEY));
 
 /** The page after the one on the screen. It is empty at the end, and until that one has arrived. */
 let nextPage = [];
+
+/** What the last read has put on the screen: `{entries}`, `{failure}` or neither. */
+let outcome = {};
 
 let markedAddress = null;
 let typing = 0;
@@ -39,6 +44,7 @@ export function open(keyspace) {
 /** Replaces the rows at once if they are those of another keyspace, because their links would mislead. */
 function moveTo(next) {
   if (next.keyspace !== place?.keyspace) {
+    outcome = {};
     byId('entries').replaceChildren();
     byId('new-entry').disabled = true;
   }
@@ -54,12 +60,36 @@ export function refresh() {
   reads.run(() => read(place), show, (failure) => show({failure}));
 }
 
+/** Reads the page again if the last attempt has failed for a reason that may have passed. */
+export function retry() {
+  if (outcome.failure?.isTransient && !reads.isInFlight) {
+    refresh();
+  }
+}
+
+/** Returns `{keyspace, key}` of the first row, or null. */
+export const firstEntry = () =>
+  outcome.entries?.length > 0 ? {keyspace: place.keyspace, key: fromJson(outcome.entries[0].key)} : null;
+
+/** Without a wanted keyspace, reads the first one that the user may read, or else reports the first denial. */
 async function read(wanted) {
   const {keyspaces} = await get('/v1/keyspaces');
-  const keyspace = wanted.keyspace ?? keyspaces.find((name) => !INTERNAL.test(name)) ?? 'default';
+  const [first = 'default', ...others] =
+    wanted.keyspace === null ? keyspaces.filter((name) => !INTERNAL.test(name)) : [wanted.keyspace];
+  const page = await readPage(first, wanted);
+  for (const keyspace of page.failure?.status === 403 ? others : []) {
+    const other = await readPage(keyspace, wanted);
+    if (other.failure?.status !== 403) {
+      return {keyspaces, ...other};
+    }
+  }
+  return {keyspaces, ...page};
+}
+
+async function readPage(keyspace, wanted) {
   const scans = wanted.pages.at(-1) ?? prefixQueries(wanted.prefix).map((query) =>
     `/v1/keyspaces/${encodeURIComponent(keyspace)}/entries?limit=${PAGE}&${query}`);
-  return {keyspaces, keyspace, ...await scan(scans).catch((failure) => ({failure}))};
+  return {keyspace, ...await scan(scans).catch((failure) => ({failure}))};
 }
 
 /** Reads a page from the first scans, and returns it with the scans that remain. */
@@ -75,6 +105,12 @@ async function scan([path, ...others]) {
 }
 
 function show({keyspaces, keyspace, entries, rest = [], failure}) {
+  // The entries of the last page may have been deleted.
+  if (entries?.length === 0 && rest.length === 0 && place.pages.length > 0) {
+    moveTo({...place, pages: place.pages.slice(0, -1)});
+    return;
+  }
+  outcome = {entries, failure};
   if (keyspaces !== undefined) {
     place = {...place, keyspace};
     replace(choice, Array.from(new Set([...keyspaces, keyspace]), (name) => el('option', {}, name)));
@@ -84,7 +120,7 @@ function show({keyspaces, keyspace, entries, rest = [], failure}) {
   nextPage = rest;
   byId('entries').removeAttribute('aria-busy');
   replace(byId('entries'), failure ? problem(failure)
-    : entries.length === 0 ? el('p', {class: 'hint'}, 'No matching keys.')
+    : entries.length === 0 ? el('p', {class: 'hint'}, 'No matching keys.', place.prefix.includes('\\') ? ESCAPES : null)
       : table(['key', 'value', 'size'], entries.map(row)));
   byId('page').textContent = place.pages.length + rest.length > 0 ? `page ${place.pages.length + 1}` : '';
   byId('previous').disabled = place.pages.length === 0;
@@ -113,8 +149,14 @@ export function mark(address) {
   byId('entries').querySelectorAll('a').forEach((each) => markCurrent(each, each.hash === address));
 }
 
+/** Moves the focus to the row of the entry that is open, or else to the filter. */
+export function focus() {
+  (byId('entries').querySelector('[aria-current]') ?? prefix).focus();
+}
+
 /** Takes all data off the page. */
 export function clear() {
+  outcome = {};
   reads.cancel();
   stopTyping();
   [byId('entries'), byId('page'), choice].forEach((element) => element.replaceChildren());

@@ -143,13 +143,16 @@ export function prefixQuery(input) {
   return tuple ? `from=${path}&to=${path}%FF` : `prefix=${path}`;
 }
 
-/** Returns the queries for a prefix that a user has typed. One such as (1 can mean a tuple or text. */
+/**
+ * Returns the queries for a prefix that a user has typed. One such as (1 can mean a tuple or text,
+ * and one such as \\srv can have escapes or be typed as it is stored.
+ */
 export function prefixQueries(input) {
   const raw = toRaw(fromText(input));
   const tuple = encodeTuple(raw);
   const text = `prefix=${toPath(fromRaw(unescaped(raw)))}`;
   if (tuple === null) {
-    return [text];
+    return raw.startsWith(unescaped(raw)) ? [text] : [text, `prefix=${toPath(fromRaw(raw))}`];
   }
   // A tuple without components has no bytes. Those that begin with a string or an integer stand in.
   const tag = toPath(fromRaw(tuple));

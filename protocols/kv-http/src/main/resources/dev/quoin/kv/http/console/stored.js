@@ -1,4 +1,4 @@
-/** Reads and conditionally writes one entry. */
+/** Reads one entry, and writes it if it has not changed. */
 import {callApi} from './api.js';
 import {toPath} from './bytes.js';
 
@@ -25,24 +25,43 @@ export async function readEntry(keyspace, key, method = 'GET') {
   }
 }
 
-/** Returns the response, or null if the entry is not as expected. */
-async function writeIf(expected, method, target, bytes) {
+/** Returns whether the node denies the user an entry. Any other failure says nothing about that. */
+export const isForbidden = (keyspace, key) =>
+  callApi('HEAD', `${path(keyspace, key)}?timeout=1s`).then(() => false, (failure) => failure.status === 403);
+
+/**
+ * Returns `{tag, isAtomic}`, or null if the entry is not as expected. An eventual pool refuses
+ * conditions, so there a read precedes an unconditional write, and `isAtomic` is false.
+ *
+ * @param ttl the expiry of a put, or null for a deletion
+ */
+async function writeIf(keyspace, key, expected, bytes, ttl) {
+  const write = async (time, condition) => (await callApi(ttl === null ? 'DELETE' : 'PUT',
+    path(keyspace, key) + (ttl === null ? '' : `?ttl=${time}`), condition, bytes)).headers.get('etag');
   try {
-    return await callApi(method, target, expected ? {'if-match': expected.tag} : {'if-none-match': '*'}, bytes);
+    try {
+      return {tag: await write(ttl, expected ? {'if-match': expected.tag} : {'if-none-match': '*'}), isAtomic: true};
+    } catch (failure) {
+      if (failure.status !== 501) {
+        throw failure;
+      }
+    }
+    const found = await readEntry(keyspace, key, 'HEAD');
+    return found?.tag !== expected?.tag ? null
+      : {tag: await write(ttl === 'keep' ? timeLeft(found) : ttl, {}), isAtomic: false};
   } catch (failure) {
-    if (failure.status === 412 || (failure.status === 404 && method === 'DELETE')) {
+    if (failure.status === 412 || (failure.status === 404 && ttl === null)) {
       return null;
     }
     throw failure;
   }
 }
 
-/** Returns the entry's new tag, or null if it is not `expected`, which is null for an absent one. */
-export async function putEntry(keyspace, key, expected, bytes, ttl) {
-  return (await writeIf(expected, 'PUT', `${path(keyspace, key)}?ttl=${ttl}`, bytes))?.headers.get('etag') ?? null;
-}
+/** An eventual pool cannot keep an expiry either. */
+const timeLeft = ({expiresAt}) => expiresAt === null ? 'never' : `${Math.max(1, expiresAt - Date.now())}ms`;
 
-/** Returns whether the entry was as expected, and so has been deleted. */
-export async function deleteEntry(keyspace, key, expected) {
-  return await writeIf(expected, 'DELETE', path(keyspace, key)) !== null;
-}
+/** Writes an entry if it is `expected`, which is null for an absent one. Returns as {@link writeIf} does. */
+export const putEntry = writeIf;
+
+/** Deletes an entry if it is `expected`. Returns as {@link writeIf} does. */
+export const deleteEntry = (keyspace, key, expected) => writeIf(keyspace, key, expected, undefined, null);

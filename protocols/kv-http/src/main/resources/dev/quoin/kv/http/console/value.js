@@ -4,6 +4,9 @@ import {el} from './dom.js';
 /** Control characters that a text area does not show. */
 const INVISIBLE = /[^\P{Cc}\t\r\n]/u;
 
+/** A browser takes seconds to lay out the hundred thousand lines of a large array. */
+const MAX_INDENTED_LINES = 10_000;
+
 /** Returns the text with \n for each line end, and that line end; or why a text area cannot hold it. */
 function lines(bytes) {
   const text = toText(bytes);
@@ -25,6 +28,12 @@ function jsonFault(bytes) {
   } catch (error) {
     return error.message;
   }
+}
+
+/** Returns why the bytes cannot be shown as indented JSON, or undefined if they can. */
+function jsonObstacle(bytes) {
+  return jsonFault(bytes) !== null ? 'is not JSON'
+    : indented(toText(bytes)).split('\n').length > MAX_INDENTED_LINES ? 'is too long to indent' : undefined;
 }
 
 const isJsonDocument = (bytes) => /^\s*[{[]/.test(toText(bytes) ?? '') && jsonFault(bytes) === null;
@@ -101,8 +110,7 @@ export class ValueField {
   #switchTo(form) {
     try {
       const bytes = this.read();
-      const obstacle = form === 'Text' ? lines(bytes).obstacle
-        : form === 'JSON' && jsonFault(bytes) !== null ? 'is not JSON' : undefined;
+      const obstacle = form === 'Text' ? lines(bytes).obstacle : form === 'JSON' ? jsonObstacle(bytes) : undefined;
       if (obstacle === undefined) {
         this.#show(bytes, form);
       } else {
