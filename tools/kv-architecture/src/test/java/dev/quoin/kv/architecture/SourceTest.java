@@ -38,7 +38,7 @@ final class SourceTest {
           Map.entry("kv-server", Set.of("kv-storage-mmap")),
           Map.entry("kv-resp", Set.of("kv-core")),
           Map.entry("kv-transport-netty", Set.of("kv-core")),
-          Map.entry("kv-http", Set.of("kv-server", "kv-storage-mmap")),
+          Map.entry("kv-http", Set.of("kv-client", "kv-server", "kv-storage-mmap")),
           Map.entry("kv-member", Set.of("kv-transport-grpc")),
           Map.entry("kv-near-cache", Set.of("kv-transport-grpc", "kv-transport-netty")),
           Map.entry(
