@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-spi</artifactId>
+      <artifactId>kv-internal</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>

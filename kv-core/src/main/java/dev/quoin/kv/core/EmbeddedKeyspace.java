@@ -20,6 +20,7 @@ import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.api.internal.BulkWrites;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.ScannedExpiries;
 import dev.quoin.kv.internal.call.BackgroundCalls;
 import dev.quoin.kv.internal.call.Edits;
 import dev.quoin.kv.internal.call.PlatformKeyspace;
@@ -27,6 +28,7 @@ import dev.quoin.kv.internal.call.StoreMember;
 import dev.quoin.kv.internal.call.Upkeep;
 import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.transaction.EscapedWrites;
+import dev.quoin.kv.internal.watch.ExpiryReads;
 import dev.quoin.kv.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
@@ -54,6 +56,7 @@ final class EmbeddedKeyspace
     implements Edits.Blocking,
         StoreMember,
         PlatformKeyspace,
+        ExpiryReads,
         BackgroundCalls,
         Upkeep,
         BulkWrites<Keyspace> {
@@ -248,14 +251,25 @@ final class EmbeddedKeyspace
   public Page scan(Scan scan) {
     long began = store.meters.begin();
     try {
-      return store.meters.end(RequestType.SCAN, began, reads.scan(scan, false, deadline()));
+      return store.meters.end(
+          RequestType.SCAN, began, reads.scan(scan, ScannedExpiries.NONE, deadline()));
     } catch (KvException e) {
       throw store.meters.fail(RequestType.SCAN, began, e);
     }
   }
 
   Page scanWithExpiries(Scan scan) {
-    return reads.scan(scan, true, deadline());
+    return reads.scan(scan, ScannedExpiries.ALL, deadline());
+  }
+
+  @Override
+  public Page scanWithOwnExpiries(Scan scan) {
+    return timed(RequestType.SCAN, () -> reads.scan(scan, ScannedExpiries.OWN, deadline()));
+  }
+
+  @Override
+  public Watch watchWithExpiries(KeyRange range) {
+    return PollingWatch.withExpiries(new EmbeddedWatches(store), platform(), name, range);
   }
 
   @Override

@@ -55,13 +55,14 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
             RESPONSE_BYTES,
             table == null
                 ? Math.min(request.waitMillis(), Query.ReadChanges.KEYSPACE_POLL_MILLIS)
-                : request.waitMillis());
+                : request.waitMillis(),
+            request.withExpiries());
     CompletableFuture<Response.Changes.Part> part =
         store.feed.read(query, new Deadline(store.clock, store.options.timeout()));
     CompletableFuture<Response.Changes> response =
         table == null && from != Query.ReadChanges.NOW
             ? part.thenCompose(found -> awaitKeyspace(request, found))
-            : respond(keyspace, part);
+            : respond(keyspace, part, request.withExpiries());
     var _ =
         response.whenComplete((done, failure) -> {
           if (response.isCancelled()) {
@@ -82,7 +83,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
     long group = store.feed.group();
     Query.ReadChanges now =
         new Query.ReadChanges(keyspace, KeyRange.all(), group, Query.ReadChanges.NOW, false, 1, 0);
-    var _ = await(respond(keyspace, store.feed.read(now, deadline)));
+    var _ = await(respond(keyspace, store.feed.read(now, deadline), false));
     deadline.check(Outcome.NOT_APPLIED);
     Revalidation call =
         new Revalidation(request, ReadToken.historyOf(""), keyspace, List.of(group));
@@ -94,12 +95,12 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
    * record its failure, so this retries instead.
    */
   private CompletableFuture<Response.Changes> respond(
-      int keyspace, CompletableFuture<Response.Changes.Part> part) {
+      int keyspace, CompletableFuture<Response.Changes.Part> part, boolean withTime) {
     CompletableFuture<Response.Changes> response = new CompletableFuture<>();
     Runnable complete =
         () -> {
           try {
-            response.complete(new Response.Changes(keyspace, List.of(part.join())));
+            response.complete(new Response.Changes(keyspace, List.of(part.join()), time(withTime)));
           } catch (CompletionException | CancellationException e) {
             response.completeExceptionally(e);
           }
@@ -121,6 +122,10 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
     return response;
   }
 
+  private long time(boolean isWanted) {
+    return isWanted ? store.expiries.nowMillis() : 0;
+  }
+
   private static void logFailure(Throwable failure) {
     System.getLogger(EmbeddedWatches.class.getName())
         .log(System.Logger.Level.WARNING, "failed to respond to a watch; will retry", failure);
@@ -131,15 +136,16 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
       Request.Watch request, Response.Changes.Part reached) {
     boolean exists = store.directory.find(request.keyspace()) != null;
     Response.Changes nothing =
-        new Response.Changes(WatchToken.NO_KEYSPACE, exists ? List.of() : List.of(reached));
+        new Response.Changes(
+            WatchToken.NO_KEYSPACE,
+            exists ? List.of() : List.of(reached),
+            time(request.withExpiries()));
     int remainingMillis = request.waitMillis() - Query.ReadChanges.KEYSPACE_POLL_MILLIS;
     if (remainingMillis <= 0) {
       return CompletableFuture.completedFuture(nothing);
     }
     Bytes token = WatchToken.decode(request.token()).after(nothing).encode();
-    return ask(
-        new Request.Watch(
-            request.keyspace(), request.range(), token, request.previous(), remainingMillis));
+    return ask(request.from(token, remainingMillis));
   }
 
   @Override

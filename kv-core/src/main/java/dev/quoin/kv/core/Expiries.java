@@ -97,6 +97,11 @@ final class Expiries {
     return index == null ? KeyspaceReader.NOTHING_EXPIRES : time.now();
   }
 
+  /** Returns the time of {@link #now} in milliseconds since 1970, even if nothing expires yet. */
+  long nowMillis() {
+    return HybridLogicalClock.millis(time.now());
+  }
+
   /** Returns the {@link ExpiryIndex} table. The first call creates it and starts the sweeps. */
   Table index() {
     Table known = index;

@@ -16,6 +16,7 @@ import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadMeter;
+import dev.quoin.kv.core.operation.ScannedExpiries;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -151,14 +152,14 @@ final class KeyspaceReads {
             reader.getAll(keys, MAX_RESULT_BYTES, ReadMeter.NONE, now, deadlineCheck(deadline)));
   }
 
-  Page scan(Scan scan, boolean withExpiries, Deadline deadline) {
+  Page scan(Scan scan, ScannedExpiries expiries, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
         ? new Page(List.of(), null)
         : readMany(
             keyspace,
             deadline,
-            (reader, now) -> reader.page(scan, withExpiries, now, deadlineCheck(deadline)));
+            (reader, now) -> reader.page(scan, expiries, now, deadlineCheck(deadline)));
   }
 
   long count(KeyRange range, Deadline deadline) {

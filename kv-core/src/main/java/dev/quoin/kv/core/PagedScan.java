@@ -2,6 +2,7 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.core.operation.ScannedExpiries;
 import dev.quoin.kv.spi.message.Response;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
@@ -13,14 +14,15 @@ import org.jspecify.annotations.Nullable;
 public final class PagedScan {
   private final KeyspaceReads reads;
   private final Deadline deadline;
-  private final boolean withExpiries;
+  private final ScannedExpiries expiries;
   private @Nullable Scan rest;
   private int pages;
 
-  PagedScan(KeyspaceReads reads, Deadline deadline, Scan scan, int pages, boolean withExpiries) {
+  PagedScan(
+      KeyspaceReads reads, Deadline deadline, Scan scan, int pages, ScannedExpiries expiries) {
     this.reads = reads;
     this.deadline = deadline;
-    this.withExpiries = withExpiries;
+    this.expiries = expiries;
     this.rest = scan;
     this.pages = pages;
   }
@@ -40,7 +42,7 @@ public final class PagedScan {
     if (scan == null || pages <= 0) {
       throw new NoSuchElementException("the scan has no more pages");
     }
-    Page page = reads.scan(scan, withExpiries, deadline);
+    Page page = reads.scan(scan, expiries, deadline);
     rest = page.next();
     pages--;
     return new Response.Page(page.entries(), rest != null);

@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.ScannedExpiries;
 import dev.quoin.kv.core.session.Attempt;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.session.SessionListener;
@@ -216,7 +217,7 @@ public final class StoreService implements AutoCloseable {
         deadline(context),
         scan,
         request.pages(),
-        request.withExpiries());
+        ScannedExpiries.of(request));
   }
 
   private KeyspaceReads reads(Request request) {

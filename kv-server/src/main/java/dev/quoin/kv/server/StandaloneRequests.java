@@ -132,9 +132,7 @@ final class StandaloneRequests implements RequestService {
             .watch(context, watch)
             .whenComplete((changes, failure) -> {
               if (failure == null) {
-                caller.answer(
-                    new Response.Changes(
-                        changes.keyspace(), ResponseBudget.fit(changes.parts(), 0)));
+                caller.answer(changes.with(ResponseBudget.fit(changes.parts(), 0)));
               } else {
                 caller.fail(Futures.unwrap(failure));
               }

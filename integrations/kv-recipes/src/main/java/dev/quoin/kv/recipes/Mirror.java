@@ -11,20 +11,17 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
-import dev.quoin.kv.Watch;
+import dev.quoin.kv.internal.watch.ResumableChanges;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * the old one at once, so the mirror needs memory for both.
  *
  * <p>The map is eventually consistent: it shows a write a moment after the write has returned, and
- * the writes of a batch or a transaction one by one.
+ * the writes of a batch or a transaction one by one. It hides an entry when it expires by the
+ * store's clock, even while the store is unreachable. An entry that a lease owns stays until the
+ * store removes it.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -66,9 +65,9 @@ public final class Mirror<K, V> implements AutoCloseable {
 
   private volatile boolean isComplete;
   private volatile boolean isFollowing;
-  private volatile long heardNanos;
+
   private volatile @Nullable Throwable lastFailure;
-  private volatile @Nullable Watch watch;
+  private volatile @Nullable RangeFeed feed;
 
   /** The number of consecutive failures. Only the mirror's thread uses it. */
   private int failures;
@@ -112,9 +111,9 @@ public final class Mirror<K, V> implements AutoCloseable {
 
     /**
      * Sets the listener, which gets the key and the new value of each change, or an empty value for
-     * a removal. That includes the entries of the first listing, and the differences that a later
-     * one reveals. It is called on the mirror's thread once the map has changed, so the mirror
-     * waits for it. Its exceptions are logged.
+     * a removal, an expiry, or a value that can no longer be decoded. That includes the entries of
+     * the first listing, and the differences that a later one reveals. It is called on the mirror's
+     * thread once the map has changed, so the mirror waits for it. Its exceptions are logged.
      */
     public Builder<K, V> onChange(BiConsumer<? super K, Optional<V>> onChange) {
       this.listener = Objects.requireNonNull(onChange, "onChange");
@@ -177,13 +176,16 @@ public final class Mirror<K, V> implements AutoCloseable {
   }
 
   /**
-   * Returns whether the mirror is complete, and has heard from the store through its watch within
-   * the last three seconds.
+   * Returns whether the mirror is complete, and the store has responded to its watch within the
+   * last three seconds. The mirror asks again only after the listener has received the changes of
+   * the last response, so a slow listener also makes this false.
    */
   public boolean isCurrent() {
+    RangeFeed open = feed;
     return isFollowing
         && !pauses.isClosed()
-        && platform.clock().nanos() - heardNanos < MAX_SILENCE_NANOS;
+        && open != null
+        && open.silenceNanos() < MAX_SILENCE_NANOS;
   }
 
   private void run() {
@@ -199,19 +201,18 @@ public final class Mirror<K, V> implements AutoCloseable {
   private void listAndFollow() {
     Scan scan = Scan.range(range).with(ReadOptions.of(Consistency.LINEARIZABLE));
     boolean wasEmpty = keyspace.scan(scan.limit(1).keysOnly()).entries().isEmpty();
-    try (Watch opened = keyspace.watch(range)) {
-      watch = opened;
+    try (RangeFeed opened = new RangeFeed(keyspace, range, platform.clock())) {
+      feed = opened;
       long began = platform.clock().nanos();
-      NavigableMap<Bytes, MirroredEntry<K, V>> listing = new ConcurrentSkipListMap<>();
-
-      for (ScanIterator all = new ScanIterator(keyspace, scan);
-          !pauses.isClosed() && all.hasNext(); ) {
-        if (wasEmpty) {
+      RangeCopy<K, V> listing = new RangeCopy<>(opened::storeMillis);
+      for (Scan rest = scan; rest != null && !pauses.isClosed(); ) {
+        rest =
+            opened.readPage(
+                rest, (entry, expiry) -> listing.put(MirroredEntry.of(typed, entry, expiry)));
+        if (wasEmpty && !listing.all().isEmpty()) {
           // The watch may be older than the keyspace, and would then miss a drop. So start again.
           return;
         }
-        MirroredEntry<K, V> item = MirroredEntry.of(typed, all.next());
-        listing.put(item.raw().key(), item);
       }
       catchUp(opened, listing, platform.clock().nanos() - began);
       if (!pauses.isClosed()) {
@@ -227,44 +228,51 @@ public final class Mirror<K, V> implements AutoCloseable {
    * Applies the changes that were made during the listing, which may undo and redo what it shows.
    * Stops after as long as the listing took, because the writers may never pause.
    */
-  private void catchUp(Watch opened, Map<Bytes, MirroredEntry<K, V>> listing, long nanos) {
+  private void catchUp(RangeFeed opened, RangeCopy<K, V> listing, long nanos) {
     long end = platform.clock().nanos() + nanos;
     Optional<Change> change;
     do {
       change = opened.next(Duration.ZERO);
-      change.ifPresent(it -> apply(it, listing, (item, isPresent) -> {}));
+      change.ifPresent(it -> apply(it, listing));
     } while (change.isPresent() && platform.clock().nanos() - end < 0);
   }
 
-  private void publish(NavigableMap<Bytes, MirroredEntry<K, V>> listing) {
-    Map<Bytes, MirroredEntry<K, V>> old = entries.items;
-    entries.items = listing;
-    heard();
+  private void publish(RangeCopy<K, V> listing) {
+    RangeCopy<K, V> old = entries.copy;
+    entries.copy = listing;
+    isFollowing = true;
     isComplete = true;
     settled.complete(true);
-    old.forEach((key, item) -> {
-      if (!listing.containsKey(key)) {
-        report(item, false);
+    for (MirroredEntry<K, V> item : old.all()) {
+      if (listing.get(item.raw().key()) == null) {
+        report(item, null);
       }
-    });
-    listing.forEach((key, item) -> {
-      MirroredEntry<K, V> before = old.get(key);
-      if (before == null || !before.raw().equals(item.raw())) {
-        report(item, true);
-      }
-    });
+    }
+    listing.all().forEach(item -> report(old.get(item.raw().key()), item));
   }
 
-  private void follow(Watch opened) {
+  private void follow(RangeFeed opened) {
+    RangeCopy<K, V> copy = entries.copy;
     while (!pauses.isClosed()) {
       try {
-        Optional<Change> change = opened.next(POLL);
-        heard();
+        if (opened.isSuperseded()) {
+          return;
+        }
+        Change change = opened.next(POLL).orElse(null);
+        isFollowing = true;
         if (failures > 0 && !pauses.isClosed()) {
           LOG.log(Level.INFO, "{0} follows the store again", this);
           failures = 0;
         }
-        change.ifPresent(it -> apply(it, entries.items, this::report));
+        if (change != null) {
+          MirroredEntry<K, V> before = copy.get(change.key());
+          apply(change, copy);
+          report(before, copy.get(change.key()));
+        }
+        // A fetched change may extend the life of an entry.
+        if (!opened.hasBacklog()) {
+          removeExpired();
+        }
       } catch (KvException e) {
         if (!e.code().isRetryable()) {
           throw e;
@@ -274,42 +282,44 @@ public final class Mirror<K, V> implements AutoCloseable {
     }
   }
 
-  private void heard() {
-    heardNanos = platform.clock().nanos();
-    isFollowing = true;
-  }
-
-  private void apply(
-      Change change,
-      Map<Bytes, MirroredEntry<K, V>> items,
-      BiConsumer<MirroredEntry<K, V>, Boolean> changed) {
-    MirroredEntry<K, V> held = items.get(change.key());
+  private void apply(Change change, RangeCopy<K, V> copy) {
+    MirroredEntry<K, V> held = copy.get(change.key());
     Bytes value = change.value().orElse(null);
+    // The listing may be newer than the change. The writes of one batch share their version.
     if (value == null) {
-      if (held != null) {
-        items.remove(change.key());
-        changed.accept(held, false);
-      }
-    } else if (held == null || held.raw().version().compareTo(change.version()) < 0) {
-      MirroredEntry<K, V> item =
-          MirroredEntry.of(typed, new Entry(change.key(), value, change.version()));
-      items.put(item.raw().key(), item);
-      changed.accept(item, true);
+      copy.remove(change.key());
+    } else if (held == null || held.raw().version().compareTo(change.version()) <= 0) {
+      Entry entry = new Entry(change.key(), value, change.version());
+      copy.put(MirroredEntry.of(typed, entry, ResumableChanges.expiresAtMillis(change)));
     }
   }
 
-  private void report(MirroredEntry<K, V> item, boolean isPresent) {
-    TypedEntry<K, V> entry = item.decoded();
-    if (pauses.isClosed()) {
-      return;
-    } else if (entry == null) {
-      if (isPresent) {
-        LOG.log(Level.WARNING, this + " cannot decode an entry", item.failure());
-      }
+  private void removeExpired() {
+    RangeCopy<K, V> copy = entries.copy;
+    for (var item = copy.pollExpired(); item != null; item = copy.pollExpired()) {
+      report(item, null);
+    }
+  }
+
+  /**
+   * Calls the listener for a key whose entry may have changed. It knows only entries that decode.
+   */
+  private void report(@Nullable MirroredEntry<K, V> before, @Nullable MirroredEntry<K, V> after) {
+    if (pauses.isClosed()
+        || (before != null && after != null && before.raw().equals(after.raw()))) {
       return;
     }
+    if (after != null && after.failure() != null) {
+      LOG.log(Level.WARNING, this + " cannot decode an entry", after.failure());
+    }
+    TypedEntry<K, V> known = before == null ? null : before.decoded();
+    TypedEntry<K, V> entry = after == null ? null : after.decoded();
     try {
-      listener.accept(entry.key(), isPresent ? Optional.of(entry.value()) : Optional.empty());
+      if (entry != null) {
+        listener.accept(entry.key(), Optional.of(entry.value()));
+      } else if (known != null) {
+        listener.accept(known.key(), Optional.empty());
+      }
     } catch (RuntimeException | Error e) {
       LOG.log(Level.WARNING, "the listener of " + this + " failed", e);
     }
@@ -336,6 +346,7 @@ public final class Mirror<K, V> implements AutoCloseable {
           this,
           failure);
     }
+    removeExpired();
     pauses.afterFailures(failures);
   }
 
@@ -347,7 +358,7 @@ public final class Mirror<K, V> implements AutoCloseable {
   public void close() {
     pauses.close();
     settled.complete(false);
-    Watch open = watch;
+    RangeFeed open = feed;
     if (open != null) {
       open.close();
     }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.recipes;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
 import java.util.AbstractMap;
@@ -9,20 +8,18 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a {@link Mirror}, as a map that only the mirror's thread changes. */
+/** The unexpired entries of a {@link Mirror}, as a map that only the mirror's thread changes. */
 final class MirroredEntries<K, V> extends AbstractMap<K, V> {
   private final TypedKeyspace<K, V> keyspace;
 
-  /** A new listing replaces this map as a whole. */
-  volatile NavigableMap<Bytes, MirroredEntry<K, V>> items = new ConcurrentSkipListMap<>();
+  /** A new listing replaces this as a whole. */
+  volatile RangeCopy<K, V> copy = new RangeCopy<>(() -> 0);
 
   MirroredEntries(TypedKeyspace<K, V> keyspace) {
     this.keyspace = keyspace;
@@ -41,7 +38,9 @@ final class MirroredEntries<K, V> extends AbstractMap<K, V> {
 
   @SuppressWarnings("unchecked") // Map allows a ClassCastException for a key of another type
   private @Nullable MirroredEntry<K, V> find(@Nullable Object key) {
-    return key == null ? null : items.get(keyspace.encodeKey((K) key));
+    RangeCopy<K, V> current = copy;
+    MirroredEntry<K, V> item = key == null ? null : current.get(keyspace.encodeKey((K) key));
+    return item != null && current.isLive(item) ? item : null;
   }
 
   @Override
@@ -75,7 +74,11 @@ final class MirroredEntries<K, V> extends AbstractMap<K, V> {
 
     @Override
     public Iterator<T> iterator() {
-      return items.values().stream().map(item -> part.apply(item.entry())).iterator();
+      RangeCopy<K, V> current = copy;
+      return current.all().stream()
+          .filter(current::isLive)
+          .map(item -> part.apply(item.entry()))
+          .iterator();
     }
 
     @Override
@@ -86,7 +89,7 @@ final class MirroredEntries<K, V> extends AbstractMap<K, V> {
 
     @Override
     public int size() {
-      return items.size();
+      return copy.liveCount();
     }
   }
 }

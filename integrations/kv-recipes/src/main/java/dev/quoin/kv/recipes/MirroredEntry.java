@@ -7,10 +7,18 @@ import dev.quoin.kv.TypedKeyspace;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An entry, and either its decoded form or the reason that it has none. */
+/**
+ * An entry, and either its decoded form or the reason that it has none.
+ *
+ * @param expiresAtMillis by the store's clock, or 0 if the entry stays until the watch removes it
+ */
 record MirroredEntry<K, V>(
-    Entry raw, @Nullable TypedEntry<K, V> decoded, @Nullable RuntimeException failure) {
-  static <K, V> MirroredEntry<K, V> of(TypedKeyspace<K, V> keyspace, Entry entry) {
+    Entry raw,
+    long expiresAtMillis,
+    @Nullable TypedEntry<K, V> decoded,
+    @Nullable RuntimeException failure) {
+  static <K, V> MirroredEntry<K, V> of(
+      TypedKeyspace<K, V> keyspace, Entry entry, long expiresAtMillis) {
     // The entry may be a view of a whole response, which it would keep in memory.
     Entry copy =
         new Entry(
@@ -18,9 +26,9 @@ record MirroredEntry<K, V>(
             Bytes.copyOf(entry.value().asByteBuffer()),
             entry.version());
     try {
-      return new MirroredEntry<>(copy, keyspace.decode(copy), null);
+      return new MirroredEntry<>(copy, expiresAtMillis, keyspace.decode(copy), null);
     } catch (RuntimeException e) {
-      return new MirroredEntry<>(copy, null, e);
+      return new MirroredEntry<>(copy, expiresAtMillis, null, e);
     }
   }
 

@@ -3,7 +3,8 @@
  * keeps a copy of a key range, and {@link dev.quoin.kv.recipes.LeaderTask} runs a function in one
  * process at a time.
  *
- * <p>Uses only the API, and {@code spi.runtime} for time and threads.
+ * <p>Uses the API, {@code spi.runtime} for time and threads, and kv-internal for the expiries of
+ * entries.
  */
 @NullMarked
 package dev.quoin.kv.recipes;

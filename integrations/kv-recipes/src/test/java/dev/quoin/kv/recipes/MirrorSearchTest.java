@@ -3,30 +3,21 @@ package dev.quoin.kv.recipes;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Route;
-import dev.quoin.kv.Watch;
 import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /** A mirror follows random writes through faults, splits, lost history and drops. */
 class MirrorSearchTest {
@@ -42,18 +33,11 @@ class MirrorSearchTest {
     try (Testbed testbed = Testbed.start(SimulationOptions.defaults(), seed)) {
       SplittableRandom random = testbed.newRandom();
       Testbed.ClientProcess reader = testbed.startProcess(transport -> transport);
-      Map<Bytes, Bytes> replayed = new HashMap<>();
-      Mirror<Bytes, Bytes> mirror =
-          Mirror.of(losingHistory(reader.kv().keyspace(NAME), random.split()), KeyRange.all())
-              .platform(reader.platform())
-              .onChange((key, value) -> {
-                if (value.isPresent()) {
-                  replayed.put(key, value.get());
-                } else if (replayed.remove(key) == null) {
-                  testbed.defect(new AssertionError("an absent key was removed: " + key));
-                }
-              })
-              .start();
+      SplittableRandom losses = random.split();
+      CheckedMirror mirror =
+          new CheckedMirror(
+              LosingHistory.of(reader.kv().keyspace(NAME), () -> losses.nextInt(40) == 0),
+              reader.platform());
       Kv kv = testbed.startProcess(transport -> transport).kv();
       AtomicBoolean isOver = new AtomicBoolean();
       testbed
@@ -79,9 +63,33 @@ class MirrorSearchTest {
       testbed.run(Duration.ofSeconds(20));
       testbed.until("the mirror to be current", mirror::isCurrent);
 
-      assertThat(mirror.asMap()).isEqualTo(testbed.contents(NAME)).isEqualTo(replayed);
+      assertThat(mirror.difference(kv.keyspace(NAME))).isEmpty();
+
+      stopStoreBehindSlowListener(testbed, kv, mirror);
+      testbed.run(Duration.ofSeconds(20));
+      testbed.until("the mirror to be current again", mirror::isCurrent);
+      assertThat(mirror.difference(kv.keyspace(NAME))).isEmpty();
       mirror.close();
     }
+  }
+
+  /** The changes that the mirror has already fetched are no sign of life of the store. */
+  private static void stopStoreBehindSlowListener(Testbed testbed, Kv kv, CheckedMirror mirror) {
+    Batch.Builder batch = Batch.builder();
+    for (int i = 0; i < 10; i++) {
+      batch.put(utf8("{backlog}" + i), utf8("0"));
+    }
+    kv.dropKeyspace(NAME);
+    kv.createKeyspace(NAME, Route.tag());
+    kv.keyspace(NAME).put(utf8("first"), utf8("0"));
+    testbed.until("the mirror to list the keyspace", () -> mirror.shows(utf8("first")));
+    mirror.slowDown(() -> testbed.run(Duration.ofSeconds(1)));
+    kv.keyspace(NAME).batch(batch.build());
+    testbed.until("the mirror to get the batch", () -> mirror.shows(utf8("{backlog}0")));
+    testbed.cluster().nodes().forEach(testbed.cluster()::kill);
+    testbed.run(Duration.ofSeconds(4));
+    assertThat(mirror.isCurrent()).as("is current without its store").isFalse();
+    testbed.cluster().nodes().forEach(testbed.cluster()::restart);
   }
 
   private static void write(Kv kv, int step, SplittableRandom random) {
@@ -94,7 +102,9 @@ class MirrorSearchTest {
         kv.createKeyspace(NAME, Route.whole());
       } else if (choice < 25) {
         keyspace.delete(key);
-      } else if (choice < 35) {
+      } else if (choice < 30) {
+        keyspace.batch(Batch.builder().put(key, utf8("first")).put(key, utf8("v" + step)).build());
+      } else if (choice < 40) {
         keyspace.put(key, utf8("brief" + step), Expiry.after(Duration.ofMillis(500)));
       } else {
         keyspace.put(key, utf8("v" + step));
@@ -103,40 +113,5 @@ class MirrorSearchTest {
       // Whether or not the write took effect, the mirror must agree with the store.
       assertThat(e.code()).isNotEqualTo(ErrorCode.INTERNAL);
     }
-  }
-
-  /** A real history overflows only after many megabytes, so the watches claim it now and then. */
-  private static Keyspace losingHistory(Keyspace keyspace, SplittableRandom random) {
-    return proxy(
-        Keyspace.class,
-        (self, method, arguments) -> {
-          if (method.getName().equals("typed")) {
-            return InvocationHandler.invokeDefault(self, method, arguments);
-          }
-          Object result = invoke(method, keyspace, arguments);
-          return result instanceof Watch watch
-              ? proxy(
-                  Watch.class,
-                  (_, call, values) -> {
-                    Object next = invoke(call, watch, values);
-                    if (next instanceof Optional<?> change
-                        && change.isPresent()
-                        && random.nextInt(40) == 0) {
-                      throw KvException.notApplied(ErrorCode.HISTORY_GONE, "the watch fell behind");
-                    }
-                    return next;
-                  })
-              : result;
-        });
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-  }
-
-  private static @Nullable Object invoke(
-      Method method, Object target, Object @Nullable [] arguments) {
-    return ReflectionSupport.invokeMethod(
-        method, target, arguments == null ? new Object[0] : arguments);
   }
 }

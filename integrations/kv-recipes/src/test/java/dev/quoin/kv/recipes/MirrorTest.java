@@ -14,6 +14,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.TypedKeyspace;
 import dev.quoin.kv.testkit.TestKv;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -74,6 +75,19 @@ class MirrorTest {
       assertThatThrownBy(() -> mirror.asMap().get("n/bad")).hasMessageContaining("n/bad");
       numbers(kv).put("n/bad", 2L);
       assertThat(calls.take()).isEqualTo("n/bad=2");
+    }
+  }
+
+  @Test
+  void listenerLosesAnEntryThatNoLongerDecodes(@TestKv Kv kv) throws InterruptedException {
+    numbers(kv).put("n/a", 1L);
+    try (Mirror<String, Long> _ = start(kv)) {
+      assertThat(calls.take()).isEqualTo("n/a=1");
+      kv.keyspace("numbers").put(utf8("n/a"), utf8("no number"));
+      assertThat(calls.take()).isEqualTo("n/a=none");
+      numbers(kv).delete("n/a");
+      numbers(kv).batch(batch -> batch.put("n/b", 7L).put("n/b", 90L));
+      assertThat(List.of(calls.take(), calls.take())).containsExactly("n/b=7", "n/b=90");
     }
   }
 

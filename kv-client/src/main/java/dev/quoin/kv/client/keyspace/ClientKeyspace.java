@@ -91,6 +91,12 @@ public final class ClientKeyspace extends BlockingKeyspace
   }
 
   @Override
+  public Watch watchWithExpiries(KeyRange range) {
+    return PollingWatch.withExpiries(
+        awaited.watches(platform.scheduler()), platform, name(), range);
+  }
+
+  @Override
   public Platform platform() {
     return platform;
   }

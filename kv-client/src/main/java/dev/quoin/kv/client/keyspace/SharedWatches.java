@@ -40,7 +40,7 @@ public final class SharedWatches implements Interceptor {
 
   private static final int MAX_REJOIN_MILLIS = 20;
 
-  private record Topic(String keyspace, KeyRange range, boolean previous) {}
+  private record Topic(String keyspace, KeyRange range, boolean previous, boolean withExpiries) {}
 
   private final Interceptor next;
   private final Platform platform;
@@ -116,7 +116,9 @@ public final class SharedWatches implements Interceptor {
 
     Member(RequestContext context, Request.Watch request, WatchToken token, Reply reply) {
       this.context = context;
-      this.topic = new Topic(request.keyspace(), request.range(), request.previous());
+      this.topic =
+          new Topic(
+              request.keyspace(), request.range(), request.previous(), request.withExpiries());
       this.token = token;
       this.reply = reply;
       this.waitsUntilNanos =
@@ -156,7 +158,7 @@ public final class SharedWatches implements Interceptor {
                     Math.max(seen, part.position()),
                     part.changes().stream().filter(change -> change.position() > seen).toList()));
       }
-      reply.answered(new Response.Changes(response.keyspace(), newParts));
+      reply.answered(response.with(newParts));
     }
 
     /**
@@ -213,7 +215,12 @@ public final class SharedWatches implements Interceptor {
           next.call(
               first.context,
               new Request.Watch(
-                  topic.keyspace(), topic.range(), from.encode(), topic.previous(), wait),
+                  topic.keyspace(),
+                  topic.range(),
+                  from.encode(),
+                  topic.previous(),
+                  wait,
+                  topic.withExpiries()),
               this));
     }
 

@@ -515,8 +515,7 @@ public final class ChangeHistory {
         break;
       }
       for (StoredChange change : run.select(query.keyspace(), query.range(), at)) {
-        found.add(
-            run.detach(query.previous() ? change.changed() : change.changed().withoutPrevious()));
+        found.add(run.detach(change.reportedTo(query)));
         size += change.bytes();
         if (size >= query.bytes()) {
           return new Part(query.group(), change.changed().position(), found);

@@ -6,6 +6,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.internal.watch.ChangePositions;
 import dev.quoin.kv.spi.message.Response;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,13 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
     return position >>> OFFSET_BITS;
   }
 
+  /** Returns the change with the details that a query asks for. */
+  Response.Changed reportedTo(Query.ReadChanges query) {
+    Response.Changed asked = query.previous() ? changed : changed.withoutPrevious();
+    // A negative expiry names a lease.
+    return query.withExpiries() && expiresAtMillis > 0 ? asked.expiringAt(expiresAtMillis) : asked;
+  }
+
   Row toRow(long group) {
     Bytes key = changed.key();
     Bytes value = changed.value();
@@ -126,7 +134,8 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
         changed.version(),
         changed.millis(),
         previous == null ? null : copy(previous),
-        changed.isExpiry());
+        changed.isExpiry(),
+        changed.expiresAtMillis());
   }
 
   /** A value that fills most of its array is shared, or each watch would have its own copy. */

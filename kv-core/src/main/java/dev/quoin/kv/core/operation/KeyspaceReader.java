@@ -167,10 +167,8 @@ public record KeyspaceReader(
    * Returns the first page of a scan. Even a keys-only scan reads the stored values, because their
    * headers hold the versions. Only the last page may be empty, because clients continue after the
    * last key, so a page skips any number of expired entries before its first.
-   *
-   * @param withExpiries whether each value is an encoded {@link ValueWithExpiry}
    */
-  public Page page(Scan scan, boolean withExpiries, long now, Runnable checkDeadline) {
+  public Page page(Scan scan, ScannedExpiries expiries, long now, Runnable checkDeadline) {
     List<Entry> entries = new ArrayList<>();
     if (scan.limit() == 0 || scan.range().isEmpty()) {
       return new Page(entries, null);
@@ -202,8 +200,9 @@ public record KeyspaceReader(
           // The cursor's key may be a view of an array that also holds values.
           entry = new Entry(Bytes.copyOf(key.asByteBuffer()), Bytes.EMPTY, entry.version());
         }
-        if (withExpiries) {
-          long end = endMillis(ValueHeader.expiresAtMillis(stored));
+        if (expiries != ScannedExpiries.NONE) {
+          long expiry = ValueHeader.expiresAtMillis(stored);
+          long end = expiries == ScannedExpiries.OWN ? Math.max(0, expiry) : endMillis(expiry);
           entry =
               new Entry(
                   entry.key(), new ValueWithExpiry(entry.value(), end).encode(), entry.version());

@@ -64,7 +64,7 @@ public sealed interface Query
       case Request.GetExpiry getExpiry -> new GetExpiry(keyspace, getExpiry.key());
       case Request.Load load -> new Load(keyspace, load.key());
       case Request.GetAll getAll -> new GetAll(keyspace, getAll.keys());
-      case Request.Scan scan -> new ReadPage(keyspace, scan.scan(), scan.withExpiries());
+      case Request.Scan scan -> new ReadPage(keyspace, scan.scan(), ScannedExpiries.of(scan));
       case Request.Count count -> new Count(keyspace, count.range(), count.withBytes());
       default -> throw new IllegalArgumentException("not a read of entries: " + read);
     };
@@ -255,9 +255,9 @@ public sealed interface Query
   }
 
   /** Reads the first page of a scan. The scan's read options are ignored. */
-  record ReadPage(int keyspace, Scan scan, boolean withExpiries) implements Query {
+  record ReadPage(int keyspace, Scan scan, ScannedExpiries expiries) implements Query {
     public ReadPage(int keyspace, Scan scan) {
-      this(keyspace, scan, false);
+      this(keyspace, scan, ScannedExpiries.NONE);
     }
 
     @Override
@@ -282,7 +282,7 @@ public sealed interface Query
         return new Response.Page(List.of(), false);
       }
       int pageBytes = Math.min(scan.pageBytes(), KeyspaceReader.MAX_PAGE_BYTES);
-      Page page = reader.page(scan.pageBytes(pageBytes), withExpiries, now, checkDeadline);
+      Page page = reader.page(scan.pageBytes(pageBytes), expiries, now, checkDeadline);
       return new Response.Page(page.entries(), page.next() != null);
     }
   }
@@ -380,6 +380,7 @@ public sealed interface Query
    * @param from the position after which to report changes, or {@link #NOW}
    * @param previous whether to include the previous values
    * @param bytes the size at which the response is full
+   * @param withExpiries whether to include the expiries of the written entries
    */
   record ReadChanges(
       int keyspace,
@@ -388,7 +389,8 @@ public sealed interface Query
       long from,
       boolean previous,
       int bytes,
-      int waitMillis)
+      int waitMillis,
+      boolean withExpiries)
       implements Query {
 
     /** The position that asks only for the group's current position. */
@@ -400,14 +402,27 @@ public sealed interface Query
     /** The interval between checks whether a watched keyspace has been created. */
     public static final int KEYSPACE_POLL_MILLIS = 100;
 
+    /** Creates a query without expiries. */
+    public ReadChanges(
+        int keyspace,
+        KeyRange range,
+        long group,
+        long from,
+        boolean previous,
+        int bytes,
+        int waitMillis) {
+      this(keyspace, range, group, from, previous, bytes, waitMillis, false);
+    }
+
     /** Returns the query for the current position. */
     public ReadChanges begin() {
       return new ReadChanges(keyspace, range, group, NOW, previous, bytes, 0);
     }
 
-    /** Returns this query with another maximum wait. */
-    public ReadChanges waiting(int millis) {
-      return new ReadChanges(keyspace, range, group, from, previous, bytes, millis);
+    /** Returns this query with another position and maximum wait. */
+    public ReadChanges from(long position, int millis) {
+      return new ReadChanges(
+          keyspace, range, group, position, previous, bytes, millis, withExpiries);
     }
 
     @Override
@@ -418,7 +433,9 @@ public sealed interface Query
     @Override
     public void encode(BinaryWriter out) {
       out.octet(QueryCodec.READ_CHANGES).number(keyspace);
-      CommandCodec.range(out, range).number(group).number(from).octet(previous ? 1 : 0);
+      CommandCodec.range(out, range).number(group).number(from);
+      out.octet(
+          (previous ? QueryCodec.PREVIOUS : 0) | (withExpiries ? QueryCodec.WATCHED_EXPIRIES : 0));
       out.number(bytes).number(waitMillis);
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -31,6 +32,9 @@ public final class QueryCodec {
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
   private static final int EXPIRIES = 4;
+  private static final int NO_LEASE_ENDS = 8;
+  static final int PREVIOUS = 1;
+  static final int WATCHED_EXPIRIES = 2;
 
   private QueryCodec() {}
 
@@ -86,13 +90,17 @@ public final class QueryCodec {
     out.octet(
         (scan.isReverse() ? REVERSE : 0)
             | (scan.isKeysOnly() ? KEYS_ONLY : 0)
-            | (query.withExpiries() ? EXPIRIES : 0));
+            | (query.expiries() != ScannedExpiries.NONE ? EXPIRIES : 0)
+            | (query.expiries() == ScannedExpiries.OWN ? NO_LEASE_ENDS : 0));
     out.number(scan.limit()).number(scan.pageBytes());
   }
 
   private static Query page(int keyspace, BinaryReader in) {
     Scan scan = Scan.range(CommandCodec.range(in));
-    int flags = in.number("flags", 0, REVERSE | KEYS_ONLY | EXPIRIES);
+    int flags = in.number("flags", 0, REVERSE | KEYS_ONLY | EXPIRIES | NO_LEASE_ENDS);
+    if ((flags & (EXPIRIES | NO_LEASE_ENDS)) == NO_LEASE_ENDS) {
+      throw in.malformed("flags: " + flags + " (expected: 8 only with 4)");
+    }
     scan = (flags & REVERSE) == 0 ? scan : scan.reversed();
     scan = (flags & KEYS_ONLY) == 0 ? scan : scan.keysOnly();
     long limit = in.number();
@@ -102,7 +110,9 @@ public final class QueryCodec {
     return new Query.ReadPage(
         keyspace,
         scan.limit(limit).pageBytes(in.number("page", 1, Integer.MAX_VALUE)),
-        (flags & EXPIRIES) != 0);
+        (flags & EXPIRIES) == 0
+            ? ScannedExpiries.NONE
+            : (flags & NO_LEASE_ENDS) == 0 ? ScannedExpiries.ALL : ScannedExpiries.OWN);
   }
 
   private static Query copy(BinaryReader in) {
@@ -111,13 +121,18 @@ public final class QueryCodec {
   }
 
   private static Query changes(int keyspace, BinaryReader in) {
+    KeyRange range = CommandCodec.range(in);
+    long group = in.number();
+    long from = in.number();
+    int flags = in.number("flags", 0, PREVIOUS | WATCHED_EXPIRIES);
     return new Query.ReadChanges(
         keyspace,
-        CommandCodec.range(in),
-        in.number(),
-        in.number(),
-        in.flag("previous"),
+        range,
+        group,
+        from,
+        (flags & PREVIOUS) != 0,
         in.number("bytes", 1, Integer.MAX_VALUE),
-        in.number("wait", 0, Integer.MAX_VALUE));
+        in.number("wait", 0, Integer.MAX_VALUE),
+        (flags & WATCHED_EXPIRIES) != 0);
   }
 }

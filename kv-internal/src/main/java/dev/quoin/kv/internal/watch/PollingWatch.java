@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * ended. The watch therefore survives node and connection failures, and fetches changes only as
  * fast as its consumer takes them.
  */
-public final class PollingWatch implements Watch {
+public final class PollingWatch implements FetchingWatch {
   /** The maximum time that the store holds a poll open before returning an empty response. */
   static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
@@ -36,6 +36,7 @@ public final class PollingWatch implements Watch {
   private final String keyspace;
   private final KeyRange range;
   private final boolean previous;
+  private final boolean withExpiries;
 
   /** Fetched but undelivered changes. Only the consumer accesses this and the next four fields. */
   private final Queue<Change> buffer = new ArrayDeque<>();
@@ -50,8 +51,10 @@ public final class PollingWatch implements Watch {
   private WatchToken deliveredUpTo;
 
   private int failures;
+
   private volatile @Nullable CompletableFuture<Response.Changes> pendingPoll;
   private volatile @Nullable WatchSubscription subscription;
+  private volatile @Nullable WatchAnswer lastAnswer;
   private volatile boolean closed;
 
   private PollingWatch(
@@ -60,12 +63,14 @@ public final class PollingWatch implements Watch {
       String keyspace,
       KeyRange range,
       boolean previous,
+      boolean withExpiries,
       WatchToken from) {
     this.store = store;
     this.platform = platform;
     this.keyspace = keyspace;
     this.range = range;
     this.previous = previous;
+    this.withExpiries = withExpiries;
     this.fetchedUpTo = from;
     this.deliveredUpTo = fetchedUpTo;
   }
@@ -79,10 +84,24 @@ public final class PollingWatch implements Watch {
       WatchOptions options) {
     WatchToken from =
         options.token().isEmpty() ? WatchToken.NOW : WatchToken.parse(options.token());
-    PollingWatch watch =
-        new PollingWatch(store, platform, keyspace, range, options.isWithPrevious(), from);
-    watch.accept(store.await(store.ask(watch.request(Duration.ZERO))));
-    return watch;
+    return new PollingWatch(store, platform, keyspace, range, options.isWithPrevious(), false, from)
+        .open();
+  }
+
+  /** Implements {@link ExpiryReads#watchWithExpiries}. */
+  public static Watch withExpiries(
+      WatchableStore store, Platform platform, String keyspace, KeyRange range) {
+    return new PollingWatch(store, platform, keyspace, range, false, true, WatchToken.NOW).open();
+  }
+
+  private PollingWatch open() {
+    accept(store.await(store.ask(request(Duration.ZERO))));
+    return this;
+  }
+
+  @Override
+  public @Nullable WatchAnswer lastAnswer() {
+    return lastAnswer;
   }
 
   /**
@@ -91,22 +110,29 @@ public final class PollingWatch implements Watch {
    */
   public Function<KeyRange, Watch> continuation() {
     WatchToken from = fetchedUpTo;
-    return other -> new PollingWatch(store, platform, keyspace, other, previous, from);
+    return other ->
+        new PollingWatch(store, platform, keyspace, other, previous, withExpiries, from);
   }
 
   private Request.Watch request(Duration wait) {
     Bytes token = fetchedUpTo.encode();
-    return new Request.Watch(keyspace, range, token, previous, (int) wait.toMillis());
+    return new Request.Watch(keyspace, range, token, previous, (int) wait.toMillis(), withExpiries);
   }
 
   /** Buffers the changes in the response to the last poll. */
   void accept(Response.Changes response) {
+    lastAnswer = new WatchAnswer(platform.clock(), response.nowMillis());
     // Computed first, so that running out of memory cannot make the next poll repeat changes.
     WatchToken reached = fetchedUpTo.after(response);
     buffer.addAll(fetchedUpTo.changesIn(response));
     fetchedUpTo = reached;
     failures = 0;
     deliveredUpTo = buffer.isEmpty() ? fetchedUpTo : deliveredUpTo;
+  }
+
+  @Override
+  public boolean hasBuffered() {
+    return !buffer.isEmpty();
   }
 
   /** Removes and returns the next buffered change, or null if the buffer is empty. */

@@ -37,6 +37,11 @@ public final class ResumableChanges {
     return changes;
   }
 
+  /** Returns when the entry of a change expires, or 0 if it never does or that is unknown. */
+  public static long expiresAtMillis(Change change) {
+    return change instanceof LazyTokenChange own ? own.changed.expiresAtMillis() : 0;
+  }
+
   /** Lazily computes the token at the start of one group's part of a response. */
   private static final class PartStart implements Supplier<WatchToken> {
     private final WatchToken requestToken;

@@ -369,8 +369,15 @@ public sealed interface Request {
    * @param pages the maximum number of pages, such as 1 or {@link #ALL_PAGES}
    * @param withExpiries whether each value is followed by its entry's expiry: eight big-endian
    *     bytes with the milliseconds since 1970, or 0 if it never expires
+   * @param omitsLeaseEnds whether that expiry is 0 for an entry that a lease owns. Otherwise it is
+   *     the lease's current end, which a renewal moves without changing the entry.
    */
-  record Scan(String keyspace, dev.quoin.kv.Scan scan, int pages, boolean withExpiries)
+  record Scan(
+      String keyspace,
+      dev.quoin.kv.Scan scan,
+      int pages,
+      boolean withExpiries,
+      boolean omitsLeaseEnds)
       implements Request {
     /** Requests all pages of the scan. */
     public static final int ALL_PAGES = Integer.MAX_VALUE;
@@ -380,6 +387,11 @@ public sealed interface Request {
       if (pages < 1) {
         throw new IllegalArgumentException("pages: " + pages + " (expected: >= 1)");
       }
+    }
+
+    /** Creates a scan whose expiries, if any, include the ends of leases. */
+    public Scan(String keyspace, dev.quoin.kv.Scan scan, int pages, boolean withExpiries) {
+      this(keyspace, scan, pages, withExpiries, false);
     }
 
     /** Creates a scan without expiries. */
@@ -423,11 +435,29 @@ public sealed interface Request {
    *     at once with the current positions
    * @param previous whether to include the previous values
    * @param waitMillis the maximum time to wait for a change
+   * @param withExpiries whether to include the expiries of the written entries, and the store's
+   *     time
    */
-  record Watch(String keyspace, KeyRange range, Bytes token, boolean previous, int waitMillis)
+  record Watch(
+      String keyspace,
+      KeyRange range,
+      Bytes token,
+      boolean previous,
+      int waitMillis,
+      boolean withExpiries)
       implements Request {
     /** The longest wait, so that a node does not keep the polls of clients that have gone. */
     private static final long MAX_MILLIS = 30_000;
+
+    /** Creates a request without expiries. */
+    public Watch(String keyspace, KeyRange range, Bytes token, boolean previous, int waitMillis) {
+      this(keyspace, range, token, previous, waitMillis, false);
+    }
+
+    /** Returns a copy that continues from another token, and waits for another time. */
+    public Watch from(Bytes next, int nextWaitMillis) {
+      return new Watch(keyspace, range, next, previous, nextWaitMillis, withExpiries);
+    }
 
     /**
      * Returns a copy that waits at most 30 seconds, and at most 7/8 of {@code nanosLeft} so that
@@ -435,8 +465,7 @@ public sealed interface Request {
      */
     public Watch within(long nanosLeft) {
       long max = Math.min(MAX_MILLIS, nanosLeft / 1_000_000 / 8 * 7);
-      return new Watch(
-          keyspace, range, token, previous, (int) Math.max(0, Math.min(waitMillis, max)));
+      return from(token, (int) Math.max(0, Math.min(waitMillis, max)));
     }
   }
 

@@ -2,6 +2,8 @@ package dev.quoin.kv.spi.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -32,6 +34,11 @@ final class RequestTypeTest {
     assertThat(features(new Request.Scan("a", Scan.all(), 1, false))).isEmpty();
     assertThat(features(new Request.Scan("a", Scan.all(), 1, true)))
         .containsExactly(Feature.SCANNED_EXPIRIES);
+    assertThat(features(new Request.Scan("a", Scan.all(), 1, true, true)))
+        .containsExactly(Feature.SCANNED_EXPIRIES, Feature.WATCHED_EXPIRIES);
+    assertThat(features(new Request.Watch("a", KeyRange.all(), Bytes.EMPTY, true, 0))).isEmpty();
+    assertThat(features(new Request.Watch("a", KeyRange.all(), Bytes.EMPTY, false, 0, true)))
+        .containsExactly(Feature.WATCHED_EXPIRIES);
   }
 
   private static Stream<Feature> features(Request request) {

@@ -33,7 +33,7 @@ final class Modules {
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");
     module("kv-near-cache", "dev.quoin.kv.nearcache", "kv-internal");
     module("kv-records", "dev.quoin.kv.records", "kv-internal");
-    module("kv-recipes", "dev.quoin.kv.recipes", "kv-spi");
+    module("kv-recipes", "dev.quoin.kv.recipes", "kv-internal");
     module("kv-backup-s3", "dev.quoin.kv.backup.s3..", "kv-internal");
     module("kv-tck", "dev.quoin.kv.tck..", "kv-internal");
     module("kv-core", "dev.quoin.kv.core..", "kv-internal");

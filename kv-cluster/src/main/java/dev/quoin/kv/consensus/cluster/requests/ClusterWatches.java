@@ -71,10 +71,17 @@ final class ClusterWatches {
       throw historyGone(
           "the watch token belongs to another cluster, such as the one that this cluster replaces");
     }
+    shards.checkFeatures(request);
     CompletableFuture<Answer> answer = catchUpAndPoll(routing, request);
-    return positions.history() == history
-        ? answer
-        : answer.thenApply(polled -> naming(history, (Response.Changes) polled.response()));
+    if (positions.history() != history) {
+      answer = answer.thenApply(polled -> naming(history, (Response.Changes) polled.response()));
+    }
+    return request.withExpiries() ? answer.thenApply(this::withTime) : answer;
+  }
+
+  private Answer withTime(Answer polled) {
+    Response.Changes changes = (Response.Changes) polled.response();
+    return Answer.of(new Response.Changes(changes.keyspace(), changes.parts(), clock.wallMillis()));
   }
 
   /** Asks every shard, so that the response is complete or the request fails. */
@@ -175,7 +182,8 @@ final class ClusterWatches {
               source.getValue(),
               request.previous(),
               Math.max(MIN_SHARD_BYTES, RESPONSE_BYTES / targets.size()),
-              isNonWaiting ? 0 : request.waitMillis()));
+              isNonWaiting ? 0 : request.waitMillis(),
+              request.withExpiries()));
     }
     int turn = polls.get() & 0xFFFF;
     CompletableFuture<Answer> answer =
@@ -269,12 +277,7 @@ final class ClusterWatches {
   }
 
   private static Request.Watch from(WatchToken token, Request.Watch request) {
-    return new Request.Watch(
-        request.keyspace(),
-        request.range(),
-        token.encode(),
-        request.previous(),
-        request.waitMillis());
+    return request.from(token.encode(), request.waitMillis());
   }
 
   /** Returns all shards that can be watched. */
@@ -307,14 +310,7 @@ final class ClusterWatches {
     long leftNanos = endNanos - clock.nanos();
     if (routing.map().keyspaces().containsKey(request.keyspace())) {
       int leftMillis = (int) Math.max(0, leftNanos / 1_000_000);
-      return catchUpAndPoll(
-          routing,
-          new Request.Watch(
-              request.keyspace(),
-              request.range(),
-              request.token(),
-              request.previous(),
-              leftMillis));
+      return catchUpAndPoll(routing, request.from(request.token(), leftMillis));
     }
     return leftNanos > 0
         ? awaitKeyspace(routing, request, endNanos)

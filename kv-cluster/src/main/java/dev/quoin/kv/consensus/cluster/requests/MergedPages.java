@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ScannedExpiries;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
@@ -49,7 +50,7 @@ final class MergedPages implements RequestService.Pages {
   private final KeyspaceRoute keyspace;
   private List<Shard> targets = List.of();
   private final Consistency consistency;
-  private final boolean withExpiries;
+  private final ScannedExpiries expiries;
   private final Executor executor;
 
   /** The fraction of a page that each shard is expected to contribute. */
@@ -71,7 +72,7 @@ final class MergedPages implements RequestService.Pages {
     this.keyspace = routing.keyspace(request.keyspace());
 
     this.consistency = shards.consistency(keyspace, scan.readOptions().consistency());
-    this.withExpiries = request.withExpiries();
+    this.expiries = ScannedExpiries.of(request);
     this.executor = executor;
 
     this.rest = scan.pageBytes(Math.min(scan.pageBytes(), StoreService.MAX_PAGE_BYTES));
@@ -121,9 +122,7 @@ final class MergedPages implements RequestService.Pages {
     IntFunction<Query> queries =
         i ->
             new Query.ReadPage(
-                keyspace.number(),
-                scan.pageBytes(bytes(scan.pageBytes(), shares[i])),
-                withExpiries);
+                keyspace.number(), scan.pageBytes(bytes(scan.pageBytes(), shares[i])), expiries);
     CompletableFuture<List<Answer>> parts =
         shares.length == 1 && !begun
             ? shards

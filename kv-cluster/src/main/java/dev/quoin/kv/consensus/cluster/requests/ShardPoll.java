@@ -66,19 +66,9 @@ final class ShardPoll {
   }
 
   private void pollShard(int shard, long from, int waitMillis) {
-    Query.ReadChanges first = queries.get(shard);
     CompletableFuture<Part> poll;
     try {
-      poll =
-          shards.apply(
-              new Query.ReadChanges(
-                  first.keyspace(),
-                  first.range(),
-                  first.group(),
-                  from,
-                  first.previous(),
-                  first.bytes(),
-                  Math.min(waitMillis, ROUND_MILLIS)));
+      poll = shards.apply(queries.get(shard).from(from, Math.min(waitMillis, ROUND_MILLIS)));
     } catch (RuntimeException e) {
       poll = CompletableFuture.failedFuture(e);
     }

@@ -309,7 +309,7 @@ public final class RoutedShard implements Shard {
       return here;
     }
     int wait = Math.min(query.waitMillis(), REMOTE_WAIT_MILLIS);
-    return changes(query.waiting(wait), replicas.get(), deadlineNanos, here);
+    return changes(query.from(query.from(), wait), replicas.get(), deadlineNanos, here);
   }
 
   /** Polls each node in turn, because one may have a longer change history than another. */

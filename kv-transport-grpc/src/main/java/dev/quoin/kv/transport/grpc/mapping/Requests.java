@@ -167,6 +167,7 @@ final class Requests {
             .setPageBytes(scan.pageBytes())
             .setKeysOnly(scan.isKeysOnly())
             .setWithExpiries(request.withExpiries())
+            .setOmitLeaseEnds(request.omitsLeaseEnds())
             .setConsistency(Values.consistency(scan.readOptions()));
     if (scan.limit() != Long.MAX_VALUE) {
       sent.setLimit(scan.limit());
@@ -201,7 +202,8 @@ final class Requests {
         keyspace(request.hasKeyspace(), request.getKeyspace()),
         scan,
         pages,
-        request.getWithExpiries());
+        request.getWithExpiries(),
+        request.getOmitLeaseEnds());
   }
 
   static CountRequest.Builder count(Request.Count request) {

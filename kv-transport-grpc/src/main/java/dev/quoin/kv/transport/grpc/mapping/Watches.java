@@ -20,6 +20,7 @@ public final class Watches {
         .setRange(Values.range(request.range()))
         .setToken(Values.bytes(request.token()))
         .setPrevious(request.previous())
+        .setWithExpiries(request.withExpiries())
         .setWaitMillis(request.waitMillis());
   }
 
@@ -29,12 +30,16 @@ public final class Watches {
         Values.range(request.getRange()),
         Values.bytes(request.getToken()),
         request.getPrevious(),
-        Values.saturated(request.getWaitMillis()));
+        Values.saturated(request.getWaitMillis()),
+        request.getWithExpiries());
   }
 
   static ChangesResponse changes(Response response) {
     Response.Changes changes = Responses.expect(Response.Changes.class, response);
-    ChangesResponse.Builder sent = ChangesResponse.newBuilder().setKeyspace(changes.keyspace());
+    ChangesResponse.Builder sent =
+        ChangesResponse.newBuilder()
+            .setKeyspace(changes.keyspace())
+            .setNowMillis(changes.nowMillis());
     for (Response.Changes.Part part : changes.parts()) {
       ChangesResponse.Part.Builder builder =
           sent.addPartsBuilder().setShard(part.group()).setPosition(part.position());
@@ -50,6 +55,7 @@ public final class Watches {
             .setKey(Values.bytes(change.key()))
             .setVersion(Values.version(change.version()))
             .setTimeMillis(change.millis())
+            .setExpiresAtMillis(change.expiresAtMillis())
             .setExpired(change.isExpiry());
     if (change.value() != null) {
       sent.setValue(Values.bytes(change.value()));
@@ -87,7 +93,9 @@ public final class Watches {
 
   static Response changes(ChangesResponse response) {
     return new Response.Changes(
-        response.getKeyspace(), response.getPartsList().stream().map(Watches::part).toList());
+        response.getKeyspace(),
+        response.getPartsList().stream().map(Watches::part).toList(),
+        response.getNowMillis());
   }
 
   private static Response.Changes.Part part(ChangesResponse.Part part) {
@@ -105,6 +113,7 @@ public final class Watches {
         Values.version(change.getVersion()),
         change.getTimeMillis(),
         change.hasPrevious() ? Values.bytes(change.getPrevious()) : null,
-        change.getExpired());
+        change.getExpired(),
+        change.getExpiresAtMillis());
   }
 }

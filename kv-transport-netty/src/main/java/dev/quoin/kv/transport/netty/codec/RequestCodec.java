@@ -54,6 +54,7 @@ public final class RequestCodec {
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
   private static final int EXPIRIES = 4;
+  private static final int NO_LEASE_ENDS = 8;
 
   /** The minimum encoded size of a batch write: its tag and an empty key. */
   private static final int MIN_WRITE_BYTES = 2;
@@ -214,7 +215,8 @@ public final class RequestCodec {
     out.unsignedByte(
         (scan.isReverse() ? REVERSE : 0)
             | (scan.isKeysOnly() ? KEYS_ONLY : 0)
-            | (request.withExpiries() ? EXPIRIES : 0));
+            | (request.withExpiries() ? EXPIRIES : 0)
+            | (request.omitsLeaseEnds() ? NO_LEASE_ENDS : 0));
     out.varLong(scan.limit());
     out.varInt(scan.pageBytes());
     out.varInt(request.pages());
@@ -278,8 +280,8 @@ public final class RequestCodec {
     String keyspace = in.name();
     KeyRange range = ValueCodec.range(in);
     int tag = in.unsignedByte();
-    if (tag > (REVERSE | KEYS_ONLY | EXPIRIES)) {
-      throw Frame.malformed("scan flags: " + tag + " (expected: 0 to 7)");
+    if (tag > (REVERSE | KEYS_ONLY | EXPIRIES | NO_LEASE_ENDS)) {
+      throw Frame.malformed("scan flags: " + tag + " (expected: 0 to 15)");
     }
     long limit = in.varLong();
     int pageBytes = in.varInt();
@@ -293,7 +295,11 @@ public final class RequestCodec {
     scan = (tag & REVERSE) != 0 ? scan.reversed() : scan;
     scan = (tag & KEYS_ONLY) != 0 ? scan.keysOnly() : scan;
     return new Request.Scan(
-        keyspace, scan.with(ValueCodec.readOptions(in)), pages, (tag & EXPIRIES) != 0);
+        keyspace,
+        scan.with(ValueCodec.readOptions(in)),
+        pages,
+        (tag & EXPIRIES) != 0,
+        (tag & NO_LEASE_ENDS) != 0);
   }
 
   static List<Request> readParts(FrameReader in) {

@@ -20,6 +20,8 @@ final class WatchSamples {
     all.put("watch", new Request.Watch("a", KeyRange.all(), Bytes.EMPTY, false, 0));
     all.put(
         "watch-on", new Request.Watch("a", KeyRange.atLeast(utf8("m")), utf8("token"), true, 5000));
+    all.put(
+        "watch-with-expiries", new Request.Watch("a", KeyRange.all(), Bytes.EMPTY, false, 0, true));
     return all;
   }
 
@@ -36,6 +38,11 @@ final class WatchSamples {
     all.put(
         "changes",
         new Response.Changes(3, List.of(some, new Response.Changes.Part(8, 5, List.of()))));
+    Response.Changed expiring = some.changes().getFirst().expiringAt(6000);
+    all.put(
+        "changes-with-expiries",
+        new Response.Changes(
+            3, List.of(new Response.Changes.Part(7, 300, List.of(expiring))), 5002));
     return all;
   }
 }

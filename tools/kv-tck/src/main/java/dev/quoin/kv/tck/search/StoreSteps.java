@@ -28,7 +28,7 @@ public final class StoreSteps {
                   .isSorted()
                   .containsAll(run.model.keyspaces));
 
-  static final Step RESTORE =
+  public static final Step RESTORE =
       new Step(
           "back up and restore",
           run -> {

@@ -84,11 +84,17 @@ final class RandomRecords {
         new Request.Scan(
             text(), scan(), 1 + random.nextInt(Integer.MAX_VALUE), random.nextBoolean()),
         new Request.Scan(text(), scan(), Request.Scan.ALL_PAGES),
+        new Request.Scan(text(), scan(), 1, true, true),
         new Request.Count(text(), range(), random.nextBoolean()),
         new Request.Many(list(this::part)),
         transact(),
         new Request.Watch(
-            text(), range(), bytes(), random.nextBoolean(), random.nextInt(Integer.MAX_VALUE)),
+            text(),
+            range(),
+            bytes(),
+            random.nextBoolean(),
+            random.nextInt(Integer.MAX_VALUE),
+            random.nextBoolean()),
         new Request.GetShardMap(positive()),
         new Request.ListReplicas(),
         new Request.CreateKeyspace(text(), text(), rule()),

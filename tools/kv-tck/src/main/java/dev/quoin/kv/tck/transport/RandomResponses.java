@@ -82,7 +82,7 @@ final class RandomResponses {
       case MANY, WRITE_ALL ->
           new Response.Many(RequestType.parts(request).stream().map(this::partOrFailure).toList());
       case TRANSACT -> transacted((Request.Transact) request);
-      case WATCH -> new Response.Changes(1 + chance(9), records.list(this::changes));
+      case WATCH -> changes(((Request.Watch) request).withExpiries());
       case GET_SHARD_MAP -> coin() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
       case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
       case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT, LOAD, REVALIDATE ->
@@ -103,9 +103,18 @@ final class RandomResponses {
     };
   }
 
-  private Response.Changes.Part changes() {
+  private Response.Changes changes(boolean withExpiries) {
+    return new Response.Changes(
+        1 + chance(9),
+        records.list(() -> part(withExpiries)),
+        withExpiries ? records.positive() : 0);
+  }
+
+  private Response.Changes.Part part(boolean withExpiries) {
     return new Response.Changes.Part(
-        records.positive(), records.positive(), records.list(this::changed));
+        records.positive(),
+        records.positive(),
+        records.list(() -> changed().expiringAt(withExpiries && coin() ? records.positive() : 0)));
   }
 
   private Response.Changed changed() {

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster.shard.peer;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.cluster.shard.replica.ReadResult;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -26,6 +27,10 @@ final class ReadResultCodec {
   private static final int ENCODED = 8;
   private static final int LOADED = 9;
   private static final int COUNTED_BYTES = 10;
+
+  // The flags of a change. Only a query that asks for expiries gets the second.
+  private static final int IS_EXPIRY = 1;
+  private static final int EXPIRES = 2;
 
   private ReadResultCodec() {}
 
@@ -97,7 +102,11 @@ final class ReadResultCodec {
       for (Response.Changed each : part.changes()) {
         out.number(each.position()).bytes(each.key()).optional(each.value());
         out.version(each.version()).number(each.millis()).optional(each.previous());
-        out.octet(each.isExpiry() ? 1 : 0);
+        boolean expires = each.expiresAtMillis() != 0;
+        out.octet((each.isExpiry() ? IS_EXPIRY : 0) | (expires ? EXPIRES : 0));
+        if (expires) {
+          out.number(each.expiresAtMillis());
+        }
       }
     }
   }
@@ -116,17 +125,22 @@ final class ReadResultCodec {
     int count = in.number("changes", 0, in.remaining() / 8);
     List<Response.Changed> changes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      changes.add(
-          new Response.Changed(
-              in.number(),
-              in.bytes("key", PeerCalls.MAX_BYTES),
-              in.optional("value", PeerCalls.MAX_BYTES),
-              in.version(),
-              in.number(),
-              in.optional("previous", PeerCalls.MAX_BYTES),
-              in.flag("expiry")));
+      changes.add(change(in));
     }
     return changes;
+  }
+
+  private static Response.Changed change(BinaryReader in) {
+    long position = in.number();
+    Bytes key = in.bytes("key", PeerCalls.MAX_BYTES);
+    Bytes value = in.optional("value", PeerCalls.MAX_BYTES);
+    Version version = in.version();
+    long millis = in.number();
+    Bytes previous = in.optional("previous", PeerCalls.MAX_BYTES);
+    int flags = in.number("flags", 0, IS_EXPIRY | EXPIRES);
+    long expiry = (flags & EXPIRES) == 0 ? 0 : in.number();
+    return new Response.Changed(
+        position, key, value, version, millis, previous, (flags & IS_EXPIRY) != 0, expiry);
   }
 
   private static void put(List<Entry> entries, BinaryWriter out) {

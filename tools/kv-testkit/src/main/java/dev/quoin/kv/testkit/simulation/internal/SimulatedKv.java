@@ -284,6 +284,12 @@ public final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
     public Watch watch(KeyRange range, WatchOptions options) {
       return PollingWatch.begin(new Polls(remote, timeout()), platform, name(), range, options);
     }
+
+    @Override
+    public Watch watchWithExpiries(KeyRange range) {
+      return PollingWatch.withExpiries(
+          new Polls(remote, timeout()), remote.platform(), name(), range);
+    }
   }
 
   @Override

@@ -1,0 +1,152 @@
+package dev.quoin.kv.recipes;
+
+import dev.quoin.kv.Change;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.internal.watch.ExpiryReads;
+import dev.quoin.kv.internal.watch.FetchingWatch;
+import dev.quoin.kv.internal.watch.WatchAnswer;
+import dev.quoin.kv.internal.wire.ValueWithExpiry;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link Mirror} learns from its store for one listing: the pages, the changes, the store's
+ * time, and when the store last responded. One thread reads the pages and changes, and any thread
+ * may ask for the times.
+ *
+ * <p>A cluster reports expiries only once its rolling upgrade is finished, and an application's own
+ * {@link Keyspace} never does. An expired entry then stays until the watch removes it.
+ */
+final class RangeFeed implements AutoCloseable {
+  /** The time between attempts to get expiries from a store that has refused them. */
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** More than the clocks of a cluster's nodes may differ. */
+  private static final long MAX_STEP_BACK_MILLIS = 5_000;
+
+  private final Keyspace keyspace;
+  private final KeyRange range;
+  private final Clock clock;
+  private final Watch watch;
+  private final boolean hasExpiries;
+  private volatile @Nullable WatchAnswer answer;
+
+  /** The estimate of the store's time at the last response. An expired entry must not return. */
+  private volatile long minStoreMillis;
+
+  /** Stands in for {@link #answer} if the application has wrapped the watch. */
+  private volatile long heardNanos;
+
+  private long refusedNanos;
+
+  /** Opens the watch. */
+  RangeFeed(Keyspace keyspace, KeyRange range, Clock clock) {
+    this.keyspace = keyspace;
+    this.range = range;
+    this.clock = clock;
+    Watch withExpiries = watchWithExpiries(keyspace, range);
+    this.watch = withExpiries == null ? keyspace.watch(range) : withExpiries;
+    WatchAnswer first = lastAnswer(watch);
+    this.answer = first;
+    this.hasExpiries = hasTime(first);
+    this.heardNanos = clock.nanos();
+    this.refusedNanos = heardNanos;
+  }
+
+  private static @Nullable Watch watchWithExpiries(Keyspace keyspace, KeyRange range) {
+    try {
+      return keyspace instanceof ExpiryReads reads ? reads.watchWithExpiries(range) : null;
+    } catch (KvException e) {
+      if (e.code() == ErrorCode.UNSUPPORTED) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private static @Nullable WatchAnswer lastAnswer(@Nullable Watch watch) {
+    return watch instanceof FetchingWatch own ? own.lastAnswer() : null;
+  }
+
+  private static boolean hasTime(@Nullable WatchAnswer answer) {
+    return answer != null && answer.storeMillis() != 0;
+  }
+
+  /** Passes on the entries of a page with their expiries. Returns the rest of the scan, if any. */
+  @Nullable Scan readPage(Scan scan, ObjLongConsumer<Entry> entries) {
+    if (!hasExpiries) {
+      Page page = keyspace.scan(scan);
+      page.entries().forEach(entry -> entries.accept(entry, 0));
+      return page.next();
+    }
+    Page page = ((ExpiryReads) keyspace).scanWithOwnExpiries(scan);
+    for (Entry entry : page.entries()) {
+      ValueWithExpiry both = ValueWithExpiry.decode(entry.value());
+      entries.accept(new Entry(entry.key(), both.value(), entry.version()), both.expiresAtMillis());
+    }
+    return page.next();
+  }
+
+  /** Like {@link Watch#next}. Also fails with HISTORY_GONE if expired entries may have returned. */
+  Optional<Change> next(Duration timeout) {
+    Optional<Change> change = watch.next(timeout);
+    WatchAnswer before = answer;
+    WatchAnswer latest = lastAnswer(watch);
+    if (before == null || latest == null) {
+      // A change may have been buffered for long, so it shows only that the store was there then.
+      long age = change.map(it -> clock.wallMillis() - it.time().toEpochMilli()).orElse(0L);
+      heardNanos = clock.nanos() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, age));
+    } else if (!latest.equals(before)) {
+      if (latest.storeMillis() < before.storeMillis() - MAX_STEP_BACK_MILLIS) {
+        throw KvException.notApplied(ErrorCode.HISTORY_GONE, "the store's clock was set back");
+      }
+      minStoreMillis = storeMillis();
+      answer = latest;
+    }
+    return change;
+  }
+
+  /** Returns whether {@link #next} returns a change without asking the store. */
+  boolean hasBacklog() {
+    return watch instanceof FetchingWatch own && own.hasBuffered();
+  }
+
+  /** Returns whether a new feed would have the expiries that this one lacks. May block. */
+  boolean isSuperseded() {
+    if (hasExpiries || clock.nanos() - refusedNanos < RETRY_NANOS) {
+      return false;
+    }
+    refusedNanos = clock.nanos();
+    try (Watch other = watchWithExpiries(keyspace, range)) {
+      return hasTime(lastAnswer(other));
+    }
+  }
+
+  /** Returns a time that the store's clock has reached. Valid only if entries have expiries. */
+  long storeMillis() {
+    WatchAnswer last = answer;
+    return last == null ? 0 : Math.max(minStoreMillis, last.storeMillisNow());
+  }
+
+  /** Returns the time since the store last responded to the watch. */
+  long silenceNanos() {
+    WatchAnswer last = answer;
+    return last == null ? clock.nanos() - heardNanos : last.ageNanos();
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}
