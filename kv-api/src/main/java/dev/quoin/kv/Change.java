@@ -25,7 +25,7 @@ public interface Change {
 
   /**
    * Returns the value before the change. The result is empty if the key was absent, if the watch
-   * was opened without {@link WatchOptions#withPrevious}, or if the store did not retain the value.
+   * was opened without {@link WatchOptions#withPrevious}, or if the value is too large to retain.
    *
    * <p>The store omits the value if the old and new values together exceed 16 MiB. It also does so
    * once the writes that it applies together, such as a large batch of deletes, have replaced a

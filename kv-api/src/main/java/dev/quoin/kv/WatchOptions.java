@@ -30,8 +30,10 @@ public final class WatchOptions {
   /**
    * Returns a copy of these options that requests {@link Change#previous} values.
    *
-   * <p>The store records previous values only from the first time a watch asks for them until a
-   * minute after the last time. Recording them costs one extra read per write.
+   * <p>The store records the previous values of a keyspace from when a watch asks for them, and for
+   * as long as its history lets that watch continue, however long it pauses. Recording them costs
+   * one extra read per write. A watch that reaches a change without a recorded value fails with
+   * {@code HISTORY_GONE}, as may one that resumes from the token of a watch without this option.
    */
   public WatchOptions withPrevious() {
     return new WatchOptions(token, true);

@@ -284,7 +284,7 @@ final class LockedView implements WriteView {
     boolean expires = !isIndex && store.expiries.isInUse();
     ScanRange scan = ScanRange.forward(range);
     // The previous values that a watch needs must count toward the size of a step.
-    boolean readsValues = expires || (!isIndex && store.feed.keepsPrevious());
+    boolean readsValues = expires || (!isIndex && store.feed.keepsPrevious(number));
     LenientCursor cursor =
         new LenientCursor(store.engine, table, readsValues ? scan : scan.withoutValues());
     return new Keys() {

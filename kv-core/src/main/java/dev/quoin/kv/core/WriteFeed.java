@@ -5,6 +5,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.HistoryBudget;
@@ -88,8 +89,8 @@ final class WriteFeed {
     return isEnabled;
   }
 
-  boolean keepsPrevious() {
-    return history.keepsPrevious();
+  boolean keepsPrevious(int keyspace) {
+    return history.keepsPrevious(keyspace);
   }
 
   /** Starts recording a write whose keys are locked. Returns null if the feed is off. */
@@ -128,9 +129,18 @@ final class WriteFeed {
       // Not on this thread, which may hold the history's lock.
       restarts.request();
     }
-    return query.from() == Query.ReadChanges.NOW
-        ? readAfter(lastEnded(), query, deadline)
-        : history.read(query);
+    if (query.from() != Query.ReadChanges.NOW) {
+      return history.read(query);
+    } else if (query.previous()) {
+      // The writes in flight may lack previous values, so the watch begins after them.
+      history.keepPrevious(query.keyspace());
+      return readAfter(lastBegun(), query, deadline);
+    }
+    return readAfter(lastEnded(), query, deadline);
+  }
+
+  private synchronized long lastBegun() {
+    return newest == null ? 0 : newest.number;
   }
 
   /**
@@ -260,8 +270,8 @@ final class WriteFeed {
     /** How many numbers earlier writes have taken since this one began. Guarded by the feed. */
     private long moved;
 
-    /** The first {@link #indexed} changes by keyspace and key. Only deletions need it. */
-    private @Nullable Map<List<Object>, Boolean> lastIsPut;
+    /** The first {@link #indexed} changes by keyspace and key. Plain puts do not need it. */
+    private @Nullable Map<List<Object>, StoredChange> lastChanges;
 
     private int indexed;
 
@@ -276,30 +286,38 @@ final class WriteFeed {
 
     /** Records a put. Must be called before the engine write. */
     void put(KeyspaceTable keyspace, Bytes key, Bytes value, ValueHeader header) {
-      add(keyspace, key, value, header, previous(keyspace, key, header.timestamp()));
+      add(keyspace, change(keyspace, key, value, header), header.timestamp());
     }
 
     /** Records a deletion at a hybrid time. Must be called before the engine write. */
     void remove(KeyspaceTable keyspace, Bytes key, long now) {
-      add(keyspace, key, null, removal(), previous(keyspace, key, now));
+      add(keyspace, change(keyspace, key, null, removal()), now);
     }
 
     /** Like {@link #remove}, for an entry that has expired. */
     void expire(KeyspaceTable keyspace, Bytes key) {
-      Bytes before = previous(keyspace, key, KeyspaceReader.NOTHING_EXPIRES);
-      add(keyspace, key, null, removal(), null);
-      changes.add(changes.remove(changes.size() - 1).expired(before));
+      add(
+          keyspace,
+          change(keyspace, key, null, removal()).expired(),
+          KeyspaceReader.NOTHING_EXPIRES);
     }
 
     /** Returns whether this write's last change of a key is a put, or empty if it has none. */
     Optional<Boolean> leavesEntry(KeyspaceTable keyspace, Bytes key) {
-      Map<List<Object>, Boolean> known = lastIsPut == null ? new HashMap<>() : lastIsPut;
-      lastIsPut = known;
-      for (; indexed < changes.size(); indexed++) {
-        Response.Changed changed = changes.get(indexed).changed();
-        known.put(List.of(keyspaces.get(indexed), changed.key()), changed.value() != null);
+      return Optional.ofNullable(lastChange(keyspace, key)).map(it -> it.changed().value() != null);
+    }
+
+    private @Nullable StoredChange lastChange(KeyspaceTable keyspace, Bytes key) {
+      if (changes.isEmpty()) {
+        return null;
       }
-      return Optional.ofNullable(known.get(List.of(keyspace, key)));
+      Map<List<Object>, StoredChange> known = lastChanges == null ? new HashMap<>() : lastChanges;
+      lastChanges = known;
+      for (; indexed < changes.size(); indexed++) {
+        StoredChange change = changes.get(indexed);
+        known.put(List.of(keyspaces.get(indexed), change.changed().key()), change);
+      }
+      return known.get(List.of(keyspace, key));
     }
 
     private List<StoredChange> positioned() {
@@ -312,27 +330,35 @@ final class WriteFeed {
       return new ValueHeader(revisions.nextUnstored(), 0, timestamp, ValueHeader.NEVER);
     }
 
-    private void add(
-        KeyspaceTable keyspace,
-        Bytes key,
-        @Nullable Bytes value,
-        ValueHeader header,
-        @Nullable Bytes previous) {
-      int number = keyspace.route().number();
+    private StoredChange change(
+        KeyspaceTable keyspace, Bytes key, @Nullable Bytes value, ValueHeader header) {
       ValueHeader timed =
           new ValueHeader(header.index(), header.ordinal(), timestamp, header.expiresAtMillis());
-      keyspaces.add(keyspace);
-      changes.add(
-          StoredChange.of(this.number, changes.size(), number, key, value, timed, previous));
+      return StoredChange.of(number, changes.size(), keyspace.route().number(), key, value, timed);
     }
 
-    private @Nullable Bytes previous(KeyspaceTable keyspace, Bytes key, long asOf) {
+    private void add(KeyspaceTable keyspace, StoredChange change, long asOf) {
+      StoredChange whole =
+          keepsPrevious(change.keyspace()) ? withPrevious(keyspace, change, asOf) : change;
+      keyspaces.add(keyspace);
+      changes.add(whole);
+    }
+
+    private StoredChange withPrevious(KeyspaceTable keyspace, StoredChange change, long asOf) {
+      Bytes key = change.changed().key();
+      StoredChange earlier = lastChange(keyspace, key);
+      if (earlier != null) {
+        // The engine does not have this write's changes yet.
+        long expiry = earlier.expiresAtMillis();
+        boolean hasExpired = expiry > 0 && expiry <= HybridLogicalClock.millis(asOf);
+        return change.replacing(hasExpired ? null : earlier.changed().value());
+      }
       try {
-        Entry entry = history.keepsPrevious() ? keyspace.reader().get(key, asOf) : null;
-        return entry == null ? null : previousValues.keep(entry.value());
+        Entry entry = keyspace.reader().get(key, asOf);
+        return change.replacing(entry == null ? null : previousValues.keep(entry.value()));
       } catch (KvException e) {
         // Neither a damaged entry nor a failed engine read should fail the write.
-        return null;
+        return change;
       }
     }
 

@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +44,6 @@ public final class ChangeHistory {
 
   /** The interval between checks for queries whose wait is over. */
   private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofMillis(250);
-
-  /** How long previous values are recorded after a query has asked for them. */
-  private static final Duration PREVIOUS_VALUES_PERIOD = Duration.ofMinutes(1);
 
   /** The maximum number of changes examined for one response. The next query continues. */
   private static final int MAX_EXAMINED = 100_000;
@@ -67,6 +65,7 @@ public final class ChangeHistory {
   private static final int MAX_TAILS_BYTES = 2 << 20;
 
   private final SharedRuns runs = new SharedRuns();
+  private final PreviousDemand demand;
   private final HistoryBudget budget;
   private final Scheduler scheduler;
   private final Clock clock;
@@ -112,16 +111,23 @@ public final class ChangeHistory {
   @GuardedBy("this")
   private boolean closed;
 
+  /** The end of the changes that {@link #beginWrite} has last announced. */
+  @GuardedBy("this")
+  private long announced;
+
+  /** The keyspaces for which those changes have previous values. */
+  @GuardedBy("this")
+  private IntPredicate announcedPrevious = _ -> true;
+
   private volatile boolean hasWaiters;
   private volatile long notifiedNanos;
-  private volatile long previousUntilNanos;
-  private volatile boolean keepsPrevious;
 
   /** Creates an empty history that starts after {@code position}. */
   public ChangeHistory(HistoryBudget budget, Platform platform, long position) {
     this.budget = budget;
     this.scheduler = platform.scheduler();
     this.clock = platform.clock();
+    this.demand = new PreviousDemand(clock);
     this.begin = position;
     this.end = position;
     this.tails = new KeyspaceTails(position);
@@ -130,12 +136,34 @@ public final class ChangeHistory {
             scheduler, TIMEOUT_CHECK_INTERVAL, this::notifyWaiters, ChangeHistory::logFailure);
   }
 
-  /** Returns whether writers should record previous values. */
-  public boolean keepsPrevious() {
-    if (keepsPrevious && clock.nanos() - previousUntilNanos > 0) {
-      keepsPrevious = false;
-    }
-    return keepsPrevious;
+  /** Returns whether the writers of a keyspace should record previous values. */
+  public boolean keepsPrevious(int keyspace) {
+    return demand.keyspaces().test(keyspace);
+  }
+
+  /**
+   * Announces committed changes up to a position, and returns the keyspaces whose previous values
+   * they should record.
+   */
+  public synchronized IntPredicate beginWrite(long position) {
+    announced = position;
+    announcedPrevious = demand.keyspaces();
+    return announcedPrevious;
+  }
+
+  /** Has previous values recorded for as long as a watch can continue from the current end. */
+  public synchronized void keepPrevious(int keyspace) {
+    demand.add(keyspace, Math.max(end, announced));
+  }
+
+  /** Also records the previous values that an empty page of another history asks for. */
+  public synchronized void keepPrevious(HistoryPage empty) {
+    demand.addAll(empty.changes());
+  }
+
+  /** Sets whether all previous values are recorded, because it is unknown which are needed. */
+  public synchronized void keepAllPrevious(boolean isNeeded) {
+    demand.setUnknown(isNeeded);
   }
 
   /** Appends changes, advances the end to {@code position}, and notifies waiting queries. */
@@ -250,6 +278,7 @@ public final class ChangeHistory {
       System.getLogger(ChangeHistory.class.getName())
           .log(System.Logger.Level.WARNING, "discarded a malformed page of the change history", e);
     }
+    demand.retain(this::beginOfDemand, end);
     return bytes < before;
   }
 
@@ -263,6 +292,11 @@ public final class ChangeHistory {
   @GuardedBy("this")
   private long beginOf(int keyspace) {
     return Math.min(begin, tails.begin(keyspace));
+  }
+
+  /** A keyspace that never has changes would keep the demand for all keyspaces for ever. */
+  private synchronized long beginOfDemand(int keyspace) {
+    return keyspace == PreviousDemand.ALL ? begin : beginOf(keyspace);
   }
 
   @GuardedBy("this")
@@ -323,8 +357,10 @@ public final class ChangeHistory {
         throw unavailable();
       } else if (position <= begin && tails.floor() < position) {
         return new HistoryPage(0, position, tails.until(position).encode(), true);
+      } else if (position <= begin) {
+        return new HistoryPage(position, position, demand.encode());
       }
-      from = Math.min(begin, position);
+      from = begin;
       Long last = written.ceilingKey(position);
       long size = 0;
       for (var each :
@@ -406,16 +442,21 @@ public final class ChangeHistory {
   public CompletableFuture<Part> read(Query.ReadChanges query) {
     budget.recordRead();
     if (query.previous()) {
-      previousUntilNanos = clock.nanos() + PREVIOUS_VALUES_PERIOD.toNanos();
-      keepsPrevious = true;
+      keepPrevious(query.keyspace());
+      if (query.keyspace() == Query.ReadChanges.NO_KEYSPACE) {
+        budget.recordDemandForNewKeyspaces();
+      }
     }
     long until = clock.nanos() + Duration.ofMillis(query.waitMillis()).toNanos();
     PendingChanges response = new PendingChanges(query, until);
     if (query.from() == Query.ReadChanges.NOW) {
       synchronized (this) {
-        response.complete(new Part(query.group(), end, List.of()));
+        // A write that is being applied without previous values would end the new watch at once.
+        boolean skips = query.previous() && !announcedPrevious.test(query.keyspace());
+        response.complete(
+            new Part(query.group(), skips ? Math.max(end, announced) : end, List.of()));
       }
-    } else if (!completeOrEnqueue(response)) {
+    } else if (!completeOrEnqueue(response, false)) {
       timeoutCheck.request();
     }
     return response;
@@ -460,7 +501,7 @@ public final class ChangeHistory {
   }
 
   /** Completes a query and returns true, or adds it to the waiting list and returns false. */
-  private boolean completeOrEnqueue(PendingChanges pending) {
+  private boolean completeOrEnqueue(PendingChanges pending, boolean hasWaited) {
     while (!pending.isDone()) {
       long from = pending.position;
       long last;
@@ -476,7 +517,13 @@ public final class ChangeHistory {
         last = end;
       }
       Part found = find(pending.query, from, last);
-      if (!found.changes().isEmpty() || found.position() < last) {
+      if (found == null && hasWaited) {
+        // The next query fails at once, which is when a node turns to another replica.
+        pending.stopWaiting();
+        return true;
+      } else if (found == null) {
+        return pending.completeExceptionally(previousGone());
+      } else if (!found.changes().isEmpty() || found.position() < last) {
         return pending.complete(found);
       }
       pending.position = found.position();
@@ -504,8 +551,11 @@ public final class ChangeHistory {
     return false;
   }
 
-  /** Searches up to {@code last} or further, unless the response fills or the history is cut. */
-  private Part find(Query.ReadChanges query, long from, long last) {
+  /**
+   * Searches up to {@code last} or further, unless the response fills or the history is cut. Stops
+   * before a change that lacks a requested previous value, and returns null if that is the first.
+   */
+  private @Nullable Part find(Query.ReadChanges query, long from, long last) {
     List<Changed> found = new ArrayList<>();
     long size = 0;
     long at = from;
@@ -515,6 +565,11 @@ public final class ChangeHistory {
         break;
       }
       for (StoredChange change : run.select(query.keyspace(), query.range(), at)) {
+        if (query.previous() && !change.knowsPrevious()) {
+          return found.isEmpty()
+              ? null
+              : new Part(query.group(), found.getLast().position(), found);
+        }
         found.add(run.detach(change.reportedTo(query)));
         size += change.bytes();
         if (size >= query.bytes()) {
@@ -594,6 +649,12 @@ public final class ChangeHistory {
             .formatted(from, begin));
   }
 
+  private static KvException previousGone() {
+    return KvException.notApplied(
+        ErrorCode.HISTORY_GONE,
+        "the previous value of the next change was not recorded, for example because no watch had asked for previous values yet; start a new watch, then scan the range again");
+  }
+
   private void scheduleNotify() {
     if (isNotifyScheduled.compareAndSet(false, true)) {
       long left = notifiedNanos + NOTIFY_INTERVAL.toNanos() - clock.nanos();
@@ -654,7 +715,7 @@ public final class ChangeHistory {
         each.position = last;
         unaffected.add(each);
       } else {
-        completeOrEnqueue(each);
+        completeOrEnqueue(each, true);
       }
     }
     if (!unaffected.isEmpty()) {

@@ -29,6 +29,9 @@ public final class EncodedChanges implements ChangeBlock {
   /** The approximate memory overhead of a block, and of each log entry that it refers to. */
   private static final int FIXED_BYTES = 128;
 
+  /** A flag above the 32 bits of a packed keyspace number, where earlier releases ignore it. */
+  private static final long KNOWS_PREVIOUS = 1L << Integer.SIZE;
+
   /** Marks a write that is not a referenced put in {@link Puts#offsets}. */
   public static final int NO_PUT = -1;
 
@@ -63,8 +66,7 @@ public final class EncodedChanges implements ChangeBlock {
                 new ValueHeader(index, ordinal, time, ValueHeader.NEVER)
                     .withLifespan(put.lifespan(), ValueHeader.NEVER);
             changes.add(
-                StoredChange.of(
-                    index, offset, put.keyspace(), put.key(), put.value(), header, null));
+                StoredChange.of(index, offset, put.keyspace(), put.key(), put.value(), header));
           }
         }
       }
@@ -105,7 +107,7 @@ public final class EncodedChanges implements ChangeBlock {
     BinaryWriter out = new BinaryWriter();
     for (StoredChange change : changes) {
       Response.Changed changed = change.changed();
-      out.number(change.keyspace())
+      out.number(change.keyspace() | (change.knowsPrevious() ? KNOWS_PREVIOUS : 0))
           .number(changed.position())
           .bytes(changed.key())
           .optional(changed.value())
@@ -134,7 +136,7 @@ public final class EncodedChanges implements ChangeBlock {
     int maxBytes = packed.length();
     BinaryReader in = new BinaryReader(packed, "history");
     while (in.remaining() > 0) {
-      int keyspace = (int) in.number();
+      long keyspace = in.number();
       Response.Changed changed =
           new Response.Changed(
               in.number(),
@@ -144,7 +146,9 @@ public final class EncodedChanges implements ChangeBlock {
               in.number(),
               in.optional("previous", maxBytes),
               in.flag("expiry"));
-      changes.add(new StoredChange(keyspace, changed, in.number()));
+      // Earlier releases set no flag, but a value that they have recorded is right.
+      boolean knowsPrevious = (keyspace & KNOWS_PREVIOUS) != 0 || changed.previous() != null;
+      changes.add(new StoredChange((int) keyspace, changed, in.number(), knowsPrevious));
     }
     entries.forEach(entry -> entry.addTo(changes));
     if (!packed.isEmpty() && !entries.isEmpty()) {

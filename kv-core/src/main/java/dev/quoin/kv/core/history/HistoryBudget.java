@@ -46,6 +46,7 @@ public final class HistoryBudget {
   private final Set<ChangeHistory> histories = new CopyOnWriteArraySet<>();
 
   private volatile long unreadFromNanos;
+  private volatile long newKeyspacesUntilNanos;
 
   public HistoryBudget(long limitBytes, Clock clock) {
     this(limitBytes, ProcessMemory::spareBytes, clock);
@@ -56,6 +57,7 @@ public final class HistoryBudget {
     this.limitBytes = limitBytes;
     this.clock = clock;
     this.unreadFromNanos = clock.nanos();
+    this.newKeyspacesUntilNanos = unreadFromNanos;
   }
 
   /** Returns a budget of the default size. */
@@ -88,6 +90,16 @@ public final class HistoryBudget {
   /** Records that a watch or a backup has read a history. */
   void recordRead() {
     unreadFromNanos = clock.nanos() + UNREAD_AFTER.toNanos();
+  }
+
+  /** Records that a watch wants the previous values of a keyspace that does not exist yet. */
+  void recordDemandForNewKeyspaces() {
+    newKeyspacesUntilNanos = clock.nanos() + UNREAD_AFTER.toNanos();
+  }
+
+  /** Returns whether such a watch may be open. Its keyspace may appear in a group that is newer. */
+  public boolean hasDemandForNewKeyspaces() {
+    return clock.nanos() - newKeyspacesUntilNanos < 0;
   }
 
   /** Records that saved changes are being restored. So many were kept only if they were read. */

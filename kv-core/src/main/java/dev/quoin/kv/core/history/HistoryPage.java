@@ -5,7 +5,9 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 
 /**
- * A group's encoded changes at positions in (from, until], as replicas transfer and save them.
+ * A group's encoded changes at positions in (from, until], as replicas transfer and save them. An
+ * {@linkplain #isEmpty empty} page ends a history, and holds the {@link PreviousDemand} in place of
+ * changes.
  *
  * @param isTails whether this is the oldest page, which holds only the {@link KeyspaceTails}
  */

@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param keyspace the number of the keyspace
  * @param changed the change as it is reported to watches
  * @param expiresAtMillis when the entry expires, or {@link ValueHeader#NEVER}
+ * @param knowsPrevious whether the writer looked for the previous value. If so, a missing one means
+ *     that the key was absent, or that the value exceeded {@link PreviousValues}.
  */
-public record StoredChange(int keyspace, Response.Changed changed, long expiresAtMillis) {
+public record StoredChange(
+    int keyspace, Response.Changed changed, long expiresAtMillis, boolean knowsPrevious) {
 
   private static final int OFFSET_BITS = ChangePositions.OFFSET_BITS;
 
@@ -34,7 +37,7 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
   private static final int FIXED_BYTES = 160;
 
   /**
-   * Creates a change.
+   * Creates a change whose previous value is unknown.
    *
    * @param write the number of the write; positive
    * @param offset the index of the change within the write. From {@link #MAX_PER_WRITE} on,
@@ -43,23 +46,34 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
    * @param header the version and time of the write
    */
   public static StoredChange of(
-      long write,
-      int offset,
-      int keyspace,
-      Bytes key,
-      @Nullable Bytes value,
-      ValueHeader header,
-      @Nullable Bytes previous) {
+      long write, int offset, int keyspace, Bytes key, @Nullable Bytes value, ValueHeader header) {
     long position = (write + offset / MAX_PER_WRITE) << OFFSET_BITS | offset % MAX_PER_WRITE;
     long millis = HybridLogicalClock.millis(header.timestamp());
     return new StoredChange(
         keyspace,
-        new Response.Changed(position, key, value, header.version(), millis, previous),
-        header.expiresAtMillis());
+        new Response.Changed(position, key, value, header.version(), millis, null),
+        header.expiresAtMillis(),
+        false);
+  }
+
+  /** Returns this change with its previous value, which is null if the key was absent. */
+  public StoredChange replacing(@Nullable Bytes previous) {
+    return new StoredChange(
+        keyspace,
+        new Response.Changed(
+            changed.position(),
+            changed.key(),
+            changed.value(),
+            changed.version(),
+            changed.millis(),
+            previous,
+            changed.isExpiry()),
+        expiresAtMillis,
+        true);
   }
 
   /** Returns this deletion marked as an expiry. */
-  public StoredChange expired(@Nullable Bytes previous) {
+  public StoredChange expired() {
     return new StoredChange(
         keyspace,
         new Response.Changed(
@@ -68,9 +82,10 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
             null,
             changed.version(),
             changed.millis(),
-            previous,
+            changed.previous(),
             true),
-        expiresAtMillis);
+        expiresAtMillis,
+        knowsPrevious);
   }
 
   /** Returns this change with its write's number increased by {@code writes}. */
@@ -85,7 +100,8 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
             changed.millis(),
             changed.previous(),
             changed.isExpiry()),
-        expiresAtMillis);
+        expiresAtMillis,
+        knowsPrevious);
   }
 
   /** Returns the position after all changes of a write. */
@@ -145,7 +161,7 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
   }
 
   StoredChange detached() {
-    return new StoredChange(keyspace, detach(changed), expiresAtMillis);
+    return new StoredChange(keyspace, detach(changed), expiresAtMillis, knowsPrevious);
   }
 
   long bytes() {

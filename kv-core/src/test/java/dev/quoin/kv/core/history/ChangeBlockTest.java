@@ -37,6 +37,6 @@ class ChangeBlockTest {
   private static StoredChange put(int offset, Bytes request) {
     Bytes part = request.slice(offset * PUT_BYTES, (offset + 1) * PUT_BYTES);
     ValueHeader header = new ValueHeader(1, 0, 0, ValueHeader.NEVER);
-    return StoredChange.of(1, offset, 1, part.slice(0, 8), part.slice(8, PUT_BYTES), header, null);
+    return StoredChange.of(1, offset, 1, part.slice(0, 8), part.slice(8, PUT_BYTES), header);
   }
 }

@@ -44,9 +44,9 @@ class ChangeHistoryTest {
     List<StoredChange> changes = new ArrayList<>();
     for (String key : keys) {
       ValueHeader header = new ValueHeader(write, changes.size(), 0, ValueHeader.NEVER);
-      changes.add(
-          StoredChange.of(
-              write, changes.size(), keyspace, utf8(key), utf8("v" + write), header, null));
+      StoredChange change =
+          StoredChange.of(write, changes.size(), keyspace, utf8(key), utf8("v" + write), header);
+      changes.add(target.keepsPrevious(keyspace) ? change.replacing(null) : change);
     }
     target.add(changes, StoredChange.endOf(write));
   }
@@ -244,14 +244,70 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void changeHistoryRecordsPreviousValuesOnlyBrieflyAfterAReaderAsksForThem() {
-    assertThat(history.keepsPrevious()).isFalse();
-    var _ =
-        history.read(
-            new Query.ReadChanges(KEYSPACE, KeyRange.all(), 9, Query.ReadChanges.NOW, true, 1, 0));
-    assertThat(history.keepsPrevious()).isTrue();
-    time.advance(Duration.ofMinutes(2));
-    assertThat(history.keepsPrevious()).isFalse();
+  void previousValuesOfAKeyspaceAreRecordedUntilTheHistoryLosesTheWatchsPosition() {
+    assertThat(history.keepsPrevious(KEYSPACE)).isFalse();
+    var _ = history.read(withPrevious(Query.ReadChanges.NOW));
+    assertThat(history.keepsPrevious(KEYSPACE + 1)).isFalse();
+
+    time.advance(Duration.ofHours(1));
+    overflow(KEYSPACE + 1);
+    assertThat(history.keepsPrevious(KEYSPACE)).isTrue();
+    overflow(KEYSPACE);
+    assertThat(history.keepsPrevious(KEYSPACE)).isFalse();
+  }
+
+  private void overflow(int keyspace) {
+    long end = history.end();
+    for (int i = 0; i < 3_000; i++) {
+      write(history, keyspace, "k".repeat(1_000));
+    }
+    assertThat(history.begin()).isGreaterThan(end);
+  }
+
+  private static Query.ReadChanges withPrevious(long position) {
+    return new Query.ReadChanges(
+        KEYSPACE, KeyRange.all(), 9, position, true, 1 << 20, (int) WAIT.toMillis());
+  }
+
+  @Test
+  void queryForPreviousValuesStopsBeforeAChangeThatLacksOneAndThenFails() {
+    history.keepAllPrevious(true);
+    write(history, "recorded");
+    history.keepAllPrevious(false);
+    write(history, "unrecorded");
+
+    Part first = history.read(withPrevious(StoredChange.endOf(0))).join();
+    assertThat(first.changes()).map(change -> change.key().toUtf8()).containsExactly("recorded");
+    assertThat(code(history.read(withPrevious(first.position()))))
+        .isEqualTo(ErrorCode.HISTORY_GONE);
+    assertThat(readAfter(first.position()).join().changes()).hasSize(1);
+  }
+
+  @Test
+  void watchWithPreviousValuesBeginsAfterAWriteThatIsBeingAppliedWithoutThem() {
+    assertThat(history.beginWrite(StoredChange.endOf(3)).test(KEYSPACE)).isFalse();
+    assertThat(history.read(withPrevious(Query.ReadChanges.NOW)).join().position())
+        .isEqualTo(StoredChange.endOf(3));
+    assertThat(history.beginWrite(StoredChange.endOf(4)).test(KEYSPACE)).isTrue();
+  }
+
+  @Test
+  void pagesCarryWhichPreviousValuesAreRecordedAndWanted() {
+    write(history, "unrecorded");
+    history.keepPrevious(KEYSPACE);
+    write(history, "created");
+
+    ChangeHistory copy =
+        new ChangeHistory(
+            new HistoryBudget(1 << 20, time.platform().clock()), time.platform(), history.end());
+    HistoryPage page = HistoryPage.decode(history.before(history.end()).encode());
+    assertThat(copy.prepend(page)).isTrue();
+    copy.keepPrevious(HistoryPage.decode(history.before(page.from()).encode()));
+
+    assertThat(copy.keepsPrevious(KEYSPACE)).isTrue();
+    assertThat(copy.read(withPrevious(StoredChange.endOf(1))).join().changes()).hasSize(1);
+    assertThat(code(copy.read(withPrevious(StoredChange.endOf(0)))))
+        .isEqualTo(ErrorCode.HISTORY_GONE);
   }
 
   @Test
@@ -262,14 +318,9 @@ class ChangeHistoryTest {
           new ValueHeader(i, i % 7, (long) i << 20, i % 2 == 0 ? ValueHeader.NEVER : i);
       StoredChange change =
           StoredChange.of(
-              i,
-              0,
-              KEYSPACE,
-              utf8("k" + i),
-              i % 3 == 0 ? null : utf8("v".repeat(i % 4)),
-              header,
-              i % 5 == 0 ? utf8("before") : null);
-      all.add(i % 9 == 0 ? change.expired(null) : change);
+              i, 0, KEYSPACE, utf8("k" + i), i % 3 == 0 ? null : utf8("v".repeat(i % 4)), header);
+      change = i % 5 < 2 ? change.replacing(i % 5 == 0 ? utf8("before") : null) : change;
+      all.add(i % 9 == 0 ? change.expired() : change);
       history.add(List.of(all.get(i - 1)), StoredChange.endOf(i));
     }
     // As objects they would not fit into the budget.

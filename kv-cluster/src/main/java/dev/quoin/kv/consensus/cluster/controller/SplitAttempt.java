@@ -256,8 +256,8 @@ final class SplitAttempt {
     }
 
     /**
-     * Has the children record previous values for a while, in case a watch on the parent wants
-     * them.
+     * Has the children record previous values until their history first overflows, in case a watch
+     * on the parent wants them.
      */
     CompletableFuture<?> keepPreviousValues() {
       return CompletableFuture.allOf(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Watch;
+import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.TestNodes;
@@ -41,10 +42,11 @@ class WatchCommandTest {
     return new Object[] {words, "--keyspace", "users", "--endpoints", node.endpoints().get("main")};
   }
 
-  /** Returns a token that resumes a watch from the current position. */
+  /** Returns a token that resumes a watch from the current position, also with previous values. */
   private static String currentToken(Node node) {
     try (Kv client = TestNodes.client(node);
-        Watch watch = client.keyspace("users").watch(KeyRange.all())) {
+        Watch watch =
+            client.keyspace("users").watch(KeyRange.all(), WatchOptions.DEFAULT.withPrevious())) {
       return watch.token();
     }
   }
@@ -73,6 +75,7 @@ class WatchCommandTest {
           .startsWith("{\"key\":\"user:1\",\"value\":\"Alice\",\"version\":\"")
           .contains("\"time\":\"", "\"token\":\"");
       assertThat(json.get(3)).startsWith("{\"key\":\"user:1\",\"value\":null,");
+      assertThat(json.get(2)).contains("\"previous\":\"Alice\"");
       String second = json.get(1).replaceFirst(".*\"token\":\"([^\"]*)\".*", "$1");
       Answer rest = kv.run(words(node, "watch", "--from", second, "--limit", 1));
       assertThat(rest.out()).isEqualTo("user:1\t\n");

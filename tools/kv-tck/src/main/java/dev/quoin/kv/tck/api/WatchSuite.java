@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -164,6 +165,20 @@ abstract class WatchSuite extends KvSuite {
       assertThat(next(watch).previous()).hasValue(utf8("2"));
       assertThat(next(watch).previous()).hasValue(utf8("3"));
       assertThat(next(watch).previous()).isEmpty();
+    }
+  }
+
+  @Test
+  void previousValueOfAKeyThatABatchRepeatsIsThatOfItsEarlierWrite() {
+    try (Watch watch = users.watch(KeyRange.all(), WatchOptions.DEFAULT.withPrevious())) {
+      users.batch(Batch.builder().put(A, utf8("1")).put(A, utf8("2")).build());
+      users.put(B, utf8("end"));
+      Optional<Bytes> held = Optional.empty();
+      for (Change change = next(watch); change.key().equals(A); change = next(watch)) {
+        assertThat(change.previous()).isEqualTo(held);
+        held = change.value();
+      }
+      assertThat(held).hasValue(utf8("2"));
     }
   }
 

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The search leaves out eventual pools, eviction from a keyspace with several shards, waiting
  * for a lock, and the calls of a transaction function that follow a failing one. It accepts a
- * missing previous value in a change, any expiration time of a leased entry, and a lower version
- * for a key that was absent from a restored backup.
+ * missing previous value in a change of a key that the same commit has created or removed, any
+ * expiration time of a leased entry, and a lower version for a key that was absent from a restored
+ * backup.
  */
 public final class ApiSearch {
   private static final Duration SHRINK_TIMEOUT = Duration.ofSeconds(30);

@@ -24,6 +24,9 @@ public final class Event {
   /** Whether a delete may have removed the expired entry before the store noticed the expiry. */
   boolean mayBeDelete;
 
+  /** Whether the change replaces a value, which a watch that asks for it must get. */
+  boolean hasPrevious;
+
   /** The time before which the store need not have delivered the change. */
   long dueMillis;
 
@@ -34,8 +37,12 @@ public final class Event {
     this.previous = List.copyOf(previous);
   }
 
-  boolean matches(Change change) {
-    if (!previous.containsAll(change.previous().stream().toList())) {
+  boolean matches(Change change, boolean withPrevious) {
+    if (!previous.containsAll(change.previous().stream().toList())
+        || (withPrevious
+            && hasPrevious
+            && change.previous().isEmpty()
+            && (change.isExpiry() || !isExpiry))) {
       return false;
     } else if (written == null) {
       return change.value().isEmpty() && (change.isExpiry() == isExpiry || mayBeDelete);

@@ -82,6 +82,7 @@ public final class Model {
     for (Stored stored : entries.values().stream().filter(hasExpired).toList()) {
       entries.remove(stored.id());
       Event expiry = new Event(commits, null, true, List.of(stored.value()));
+      expiry.hasPrevious = true;
       expiry.dueMillis = nowMillis + EXPIRY_DELAY_MILLIS;
       events(stored.id()).add(expiry);
     }
@@ -120,6 +121,10 @@ public final class Model {
       boolean isLast = i == writes.size() - 1;
       if (written != null || !previous.isEmpty()) {
         Event event = new Event(draft.commit, written, false, previous);
+        event.hasPrevious =
+            before != null
+                && writes.subList(0, i).stream()
+                    .allMatch(it -> it.isPresent() && it.get().end().millis() > nowMillis);
         event.isOptional = !isLast || (written == null && before == null);
         events.add(event);
       }

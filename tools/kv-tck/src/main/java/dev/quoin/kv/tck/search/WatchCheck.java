@@ -160,7 +160,8 @@ final class WatchCheck implements AutoCloseable {
     for (int position : positions(id)) {
       for (int at = position; at < events.size(); at++) {
         Event event = events.get(at);
-        if (event.matches(change) && (!isOrdered || event.isExpiry || event.commit >= minCommit)) {
+        if (event.matches(change, options.isWithPrevious())
+            && (!isOrdered || event.isExpiry || event.commit >= minCommit)) {
           reached.add(at + 1);
           commit = Math.min(commit, event.isExpiry ? minCommit : Math.max(minCommit, event.commit));
         }

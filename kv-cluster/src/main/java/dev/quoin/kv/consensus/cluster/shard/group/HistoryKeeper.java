@@ -7,6 +7,7 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log cannot rebuild the history, because the effect of a conditional command depends on
  * earlier state that the engine no longer has. Failures are not fatal and only shorten the history.
+ *
+ * <p>It also preserves which previous values watches need, since a paused watch does not ask again.
+ * Unless the file says so, the replica records all of them until the others have responded.
  */
 final class HistoryKeeper {
   private static final Bytes RECORD = Bytes.utf8("history");
@@ -62,6 +67,12 @@ final class HistoryKeeper {
   @GuardedBy("this")
   private boolean isFetching;
 
+  @GuardedBy("this")
+  private boolean knowsDemand;
+
+  @GuardedBy("this")
+  private int demandAttempts;
+
   HistoryKeeper(long group, ChangeHistory history, GroupParts parts, Path file) {
     this.group = group;
     this.history = history;
@@ -73,6 +84,10 @@ final class HistoryKeeper {
 
   /** Loads and deletes the file saved by the last clean shutdown, if there is one. Blocks. */
   void load() {
+    history.keepAllPrevious(true);
+    if (history.end() <= StoredChange.endOf(0) && parts.history().hasDemandForNewKeyspaces()) {
+      history.keepPrevious(Query.ReadChanges.NO_KEYSPACE);
+    }
     FileStore files = parts.platform().files();
     if (!files.exists(file)) {
       return;
@@ -80,11 +95,17 @@ final class HistoryKeeper {
     try {
       try (StorageFile saved = files.open(file, FileStore.OpenMode.WRITE)) {
         long offset = 0;
-        for (boolean more = true; more && offset < saved.size(); ) {
+        for (boolean hasRoom = true; offset < saved.size(); ) {
           int length = read(saved, offset, Integer.BYTES).getInt();
           ByteBuffer record =
               MetaRecord.open(RECORD, Bytes.copyOf(read(saved, offset + Integer.BYTES, length)));
-          more = history.restore(HistoryPage.decode(Bytes.copyOf(record)));
+          HistoryPage page = HistoryPage.decode(Bytes.copyOf(record));
+          if (page.isEmpty()) {
+            history.keepPrevious(page);
+            history.keepAllPrevious(false);
+          } else if (hasRoom) {
+            hasRoom = history.restore(page);
+          }
           offset += Integer.BYTES + length;
         }
       } finally {
@@ -118,7 +139,7 @@ final class HistoryKeeper {
       HistoryPage page = history.before(history.end());
       files.delete(file);
       try (StorageFile saved = files.open(file, FileStore.OpenMode.CREATE)) {
-        for (long offset = 0; !page.isEmpty(); page = history.before(page.from())) {
+        for (long offset = 0; ; page = history.before(page.from())) {
           Bytes encoded = page.encode();
           Bytes record =
               MetaRecord.seal(
@@ -129,6 +150,9 @@ final class HistoryKeeper {
                   .put(record.asByteBuffer())
                   .flip(),
               offset);
+          if (page.isEmpty()) {
+            break;
+          }
           offset += Integer.BYTES + record.length();
         }
       }
@@ -139,7 +163,8 @@ final class HistoryKeeper {
 
   /** Requests older changes from another member, if any may still have some. */
   void tick(GroupMember member) {
-    String node;
+    List<String> others;
+    String node = null;
     synchronized (this) {
       if (isFetching || clock.nanos() - nextNanos < 0) {
         return;
@@ -148,29 +173,63 @@ final class HistoryKeeper {
       if (history.restarts() != restarts) {
         restarts = history.restarts();
         exhausted.clear();
+        knowsDemand = false;
+        demandAttempts = 0;
         boolean isComplete = history.begin() <= StoredChange.endOf(0);
         failures = isComplete ? MAX_FAILURES : 0;
       }
-      if (failures >= MAX_FAILURES) {
+      if (knowsDemand && failures >= MAX_FAILURES) {
         return;
       }
-      List<String> others =
+      others =
           member.members().stream()
               .filter(id -> !id.equals(member.self()))
               .map(NodeId::name)
               .collect(Collectors.toCollection(ArrayList::new));
       others.removeAll(exhausted);
-      if (others.isEmpty()) {
-        return;
+      if (knowsDemand) {
+        if (others.isEmpty()) {
+          return;
+        }
+        node = others.get(failures % others.size());
       }
-      node = others.get(failures % others.size());
       isFetching = true;
     }
-    var _ =
-        parts
-            .peers()
-            .history(node, group, history.begin(), clock.nanos() + TIMEOUT.toNanos())
-            .whenComplete((page, failure) -> onResponse(node, page));
+    if (node == null) {
+      fetchDemand(others, others.isEmpty() && member.members().contains(member.self()));
+    } else {
+      fetchPage(node);
+    }
+  }
+
+  private CompletableFuture<HistoryPage> pageBefore(String node, long position) {
+    return parts.peers().history(node, group, position, clock.nanos() + TIMEOUT.toNanos());
+  }
+
+  /** Asks all other members, because one of them may have just started too. */
+  private void fetchDemand(List<String> others, boolean isAlone) {
+    CompletableFuture<Boolean> isKnown = CompletableFuture.completedFuture(isAlone);
+    for (String node : others) {
+      CompletableFuture<Boolean> answered =
+          pageBefore(node, 0)
+              .thenAccept(history::keepPrevious)
+              .handle((_, failure) -> failure == null);
+      isKnown = isKnown.thenCombine(answered, Boolean::logicalOr);
+    }
+    var _ = isKnown.thenAccept(this::onDemand);
+  }
+
+  private synchronized void onDemand(boolean isKnown) {
+    isFetching = false;
+    knowsDemand = isKnown || ++demandAttempts >= MAX_FAILURES;
+    if (knowsDemand) {
+      history.keepAllPrevious(false);
+      nextNanos = clock.nanos();
+    }
+  }
+
+  private void fetchPage(String node) {
+    var _ = pageBefore(node, history.begin()).whenComplete((page, _) -> onResponse(node, page));
   }
 
   private synchronized void onResponse(String node, @Nullable HistoryPage page) {

@@ -375,7 +375,7 @@ final class Applier {
     List<Span> spans = traces.begin(entries);
     boolean isWriting = false;
     try (WorkingMemory.Reservation held = memory.reserveForApplying()) {
-      target.keepPrevious(history.keepsPrevious());
+      target.keepPrevious(history.beginWrite(StoredChange.endOf(batch.getLast().index())));
       // A committed entry must be applied, even if the wait for memory has timed out.
       results = target.execute(entries, MAX_BATCH_BYTES, held::tryGrowTo);
       isWriting = true;

@@ -15,6 +15,7 @@ import dev.quoin.kv.core.operation.StoredEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ final class EntryChanges {
   private PreviousValues previousValues = new PreviousValues();
   private LogEntry entry = NO_ENTRY;
   private int offset;
-  private boolean keepsPrevious;
+  private IntPredicate keepsPrevious = _ -> false;
 
   /** The offsets of the current entry's referenced puts, or null if it has none yet. */
   private int @Nullable [] offsets;
@@ -48,7 +49,7 @@ final class EntryChanges {
   private int writtenChanges;
   private int writtenPuts;
 
-  void begin(LogEntry next, boolean withPrevious) {
+  void begin(LogEntry next, IntPredicate withPrevious) {
     keepsPrevious = withPrevious;
     entry = next;
     offset = 0;
@@ -58,8 +59,8 @@ final class EntryChanges {
     nextSlot = 0;
   }
 
-  boolean keepsPrevious() {
-    return keepsPrevious;
+  boolean keepsPrevious(int keyspace) {
+    return keepsPrevious.test(keyspace);
   }
 
   /** Skips the position of a deletion that had no effect. */
@@ -68,13 +69,8 @@ final class EntryChanges {
   }
 
   /** Records a put, or a deletion if {@code value} is null. */
-  void add(
-      int keyspace,
-      Bytes key,
-      @Nullable Bytes value,
-      ValueHeader header,
-      @Nullable StoredEntry previous) {
-    int slot = value == null || previous != null ? NO_SLOT : slotOf(header.ordinal(), key);
+  void add(int keyspace, Bytes key, @Nullable Bytes value, ValueHeader header) {
+    int slot = value == null ? NO_SLOT : slotOf(header.ordinal(), keyspace, key);
     if (slot != NO_SLOT) {
       if (offsets == null) {
         offsets =
@@ -85,14 +81,21 @@ final class EntryChanges {
       }
       offsets[slot] = offset++;
     } else {
-      Bytes before = previous == null ? null : previousValues.keep(previous.value());
-      changes.add(StoredChange.of(entry.index(), offset++, keyspace, key, value, header, before));
+      changes.add(StoredChange.of(entry.index(), offset++, keyspace, key, value, header));
     }
   }
 
+  /** Sets the entry that the last change replaced, in a keyspace that keeps previous values. */
+  void replaced(@Nullable StoredEntry previous) {
+    changes.add(
+        changes
+            .removeLast()
+            .replacing(previous == null ? null : previousValues.keep(previous.value())));
+  }
+
   /** Returns the index in {@link #offsets} of a put, if its change follows from the entry alone. */
-  private int slotOf(int commandOrdinal, Bytes key) {
-    if (keepsPrevious || entry.payload().length() < MIN_REFERENCED_BYTES) {
+  private int slotOf(int commandOrdinal, int keyspace, Bytes key) {
+    if (keepsPrevious(keyspace) || entry.payload().length() < MIN_REFERENCED_BYTES) {
       return NO_SLOT;
     }
     for (; ordinal < commandOrdinal; ordinal++) {
@@ -102,7 +105,9 @@ final class EntryChanges {
     Command command = entry.submissions().get(ordinal).command();
     while (nextSlot < Puts.slots(command)) {
       int slot = nextSlot++;
-      if (Puts.at(command, slot) instanceof PutOperation put && put.key().equals(key)) {
+      if (Puts.at(command, slot) instanceof PutOperation put
+          && put.keyspace() == keyspace
+          && put.key().equals(key)) {
         return put.lifespan() == Lifespan.KEPT ? NO_SLOT : firstSlot + slot;
       }
     }
@@ -111,8 +116,11 @@ final class EntryChanges {
 
   /** Marks the last change as an expiry. */
   void expired(StoredEntry expired) {
-    StoredChange removal = changes.remove(changes.size() - 1);
-    changes.add(removal.expired(keepsPrevious ? previousValues.keep(expired.value()) : null));
+    StoredChange expiry = changes.removeLast().expired();
+    changes.add(expiry);
+    if (keepsPrevious(expiry.keyspace())) {
+      replaced(expired);
+    }
   }
 
   /** Records that all changes so far are in the engine. */
@@ -129,7 +137,7 @@ final class EntryChanges {
     previousValues = new PreviousValues();
     puts.clear();
     markWritten();
-    begin(NO_ENTRY, false);
+    begin(NO_ENTRY, _ -> false);
     return written;
   }
 }

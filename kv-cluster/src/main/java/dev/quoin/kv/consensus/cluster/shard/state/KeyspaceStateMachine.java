@@ -94,7 +94,7 @@ public final class KeyspaceStateMachine {
   private volatile long appliedIndex;
   private volatile long appliedTimestamp;
   private volatile long visibleIndex;
-  private volatile boolean keepsPrevious;
+  private volatile IntPredicate keepsPrevious = _ -> false;
   private volatile Map<Integer, Evictor> evictors = Map.of();
 
   /** The role as of the last log entry that was executed. Only for the applying thread. */
@@ -494,9 +494,9 @@ public final class KeyspaceStateMachine {
     return changeLog.takeWritten();
   }
 
-  /** Sets whether changes include the previous value, which costs one read per change. */
-  public void keepPrevious(boolean isWanted) {
-    keepsPrevious = isWanted;
+  /** Sets the keyspaces whose changes include the previous value, at the cost of one read each. */
+  public void keepPrevious(IntPredicate keyspaces) {
+    keepsPrevious = keyspaces;
   }
 
   /**

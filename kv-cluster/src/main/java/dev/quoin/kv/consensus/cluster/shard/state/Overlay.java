@@ -500,11 +500,15 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
   private void recordChange(int keyspace, Bytes key, Change change) {
     ValueHeader header = change.header();
     if (header != null) {
-      changeLog.add(keyspace, key, change.value(), header, previous(keyspace, key));
+      changeLog.add(keyspace, key, change.value(), header);
     } else if (exists(keyspace, key)) {
-      changeLog.add(keyspace, key, null, stamp, previous(keyspace, key));
+      changeLog.add(keyspace, key, null, stamp);
     } else {
       changeLog.skip();
+      return;
+    }
+    if (changeLog.keepsPrevious(keyspace)) {
+      recordPrevious(keyspace, key);
     }
   }
 
@@ -516,15 +520,14 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
         : tables.has(keyspace) && engine.get(tables.of(keyspace), key) != null;
   }
 
-  /** Returns the previous entry for watches, or null if damaged, so that the write succeeds. */
-  private @Nullable StoredEntry previous(int keyspace, Bytes key) {
+  /** A damaged entry must not fail the write. Watches then get it from another replica. */
+  private void recordPrevious(int keyspace, Bytes key) {
     try {
-      return changeLog.keepsPrevious() ? find(keyspace, key) : null;
+      changeLog.replaced(find(keyspace, key));
     } catch (KvException e) {
-      if (e.code() == ErrorCode.DAMAGED) {
-        return null;
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
       }
-      throw e;
     }
   }
 

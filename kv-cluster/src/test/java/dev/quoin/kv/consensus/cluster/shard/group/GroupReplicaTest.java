@@ -13,6 +13,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.shard.replica.Applied;
 import dev.quoin.kv.consensus.cluster.shard.replica.ReadResult;
 import dev.quoin.kv.core.entry.Condition;
+import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;
@@ -158,6 +159,27 @@ class GroupReplicaTest {
         .isInstanceOfSatisfying(
             KvException.class,
             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
+  }
+
+  @Test
+  void replicaThatStopsCleanlyRemembersWhichPreviousValuesAreWanted() throws Exception {
+    startAll();
+    write("k", "v");
+    leader().replica.replica().history().keepPrevious(1);
+    NodeId id = leader().id;
+    List.copyOf(nodes.values()).forEach(TestNode::close);
+
+    ChangeHistory history = start(id).replica.replica().history();
+    assertThat(history.keepsPrevious(1)).isTrue();
+    assertThat(history.keepsPrevious(2)).isFalse();
+  }
+
+  @Test
+  void replicasStopRecordingPreviousValuesIfNoPeerWantsThem() throws Exception {
+    startAll();
+    Awaits.until(() ->
+        nodes.values().stream()
+            .noneMatch(node -> node.replica.replica().history().keepsPrevious(1)));
   }
 
   @Test

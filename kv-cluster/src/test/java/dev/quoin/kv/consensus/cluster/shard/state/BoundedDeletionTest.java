@@ -84,7 +84,7 @@ class BoundedDeletionTest {
     fill(count, MEBIBYTE, 0);
     machine.write();
     machine.takeChanges();
-    machine.keepPrevious(true);
+    machine.keepPrevious(_ -> true);
     assertThat(execute(new DeleteRangeOperation(KEYSPACE, KeyRange.all(), 1024)))
         .isEqualTo(new Result.Deleted(count, false));
     machine.write();
