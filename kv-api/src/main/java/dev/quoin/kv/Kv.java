@@ -45,7 +45,7 @@ public interface Kv extends AutoCloseable {
    * first pool. Any number of processes may call this at once, and may repeat it after a failure.
    *
    * <p>Call it before the first write, which would otherwise create the keyspace with the store's
-   * default route. A route cannot be changed.
+   * default route. In a cluster, so would a transaction that reads it. A route cannot be changed.
    *
    * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the keyspace exists with another
    *     route; {@link ErrorCode#FORBIDDEN} if it is absent and the user lacks the admin permission

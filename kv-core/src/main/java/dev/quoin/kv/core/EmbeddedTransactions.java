@@ -29,11 +29,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes transactions on an embedded store. A transaction locks all its keys, or the whole store
- * if it checks a range, and commits as one engine write.
+ * if it checks a range, and commits as one engine write. Only a part that may store an entry
+ * creates its keyspace.
  */
 final class EmbeddedTransactions implements TransactionalStore {
   private final EmbeddedStore store;
@@ -51,6 +53,7 @@ final class EmbeddedTransactions implements TransactionalStore {
   /** The keyspaces and lock stripes of one transaction. */
   private final class Plan {
     private final Map<String, KeyspaceRoute> routes = new HashMap<>();
+    private final List<String> absent = new ArrayList<>();
     private final BitSet stripes = new BitSet();
     private final Deadline deadline;
 
@@ -58,25 +61,35 @@ final class EmbeddedTransactions implements TransactionalStore {
       this.deadline = deadline;
     }
 
-    private KeyspaceRoute keyspace(@Nullable String name) {
+    private KeyspaceRoute keyspace(@Nullable String name, boolean creates) {
       return routes.computeIfAbsent(
           String.valueOf(name),
           each -> {
             Arguments.checkKeyspace(each);
-            KeyspaceTable table = store.directory.findOrCreate(each);
+            KeyspaceTable table =
+                creates ? store.directory.findOrCreate(each) : store.directory.find(each);
+            if (table == null) {
+              absent.add(each);
+              return store.directory.absent(each);
+            }
             store.evictions.keepUp(table, deadline);
             return table.route();
           });
     }
 
     Operation command(Request.Transact request) {
+      for (Request part : request.parts()) {
+        if (part.makesKeyspace()) {
+          keyspace(part.keyspace(), true);
+        }
+      }
       List<Precondition> checks = new ArrayList<>();
       for (Check check : request.checks()) {
-        KeyspaceRoute route = keyspace(check.keyspace());
+        KeyspaceRoute route = keyspace(check.keyspace(), false);
         checks.add(Precondition.of(route, check, false));
         if (check instanceof Check.OfKey one) {
           stripes.set(StripedLocks.stripe(route.number(), one.key()));
-        } else {
+        } else if (route.number() != KeyspaceDirectory.ABSENT) {
           stripes.or(store.locks.all());
         }
       }
@@ -87,10 +100,10 @@ final class EmbeddedTransactions implements TransactionalStore {
       List<Operation> steps = new ArrayList<>();
       for (Request part : parts) {
         String name = String.valueOf(part.keyspace());
-        if (part.editsLease() && !part.makesKeyspace() && store.directory.find(name) == null) {
+        KeyspaceRoute route = keyspace(name, false);
+        if (part.editsLease() && route.number() == KeyspaceDirectory.ABSENT) {
           throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
         }
-        KeyspaceRoute route = keyspace(name);
         Operation step = Operation.step(route, part);
         steps.add(step);
         if (step instanceof LeaseOperation lease) {
@@ -109,24 +122,26 @@ final class EmbeddedTransactions implements TransactionalStore {
       Request.Transact request, @Nullable Receipt receipt, Commit.Wait wait, Deadline deadline) {
     store.checkOpen();
     deadline.check(Outcome.NOT_APPLIED);
-    if (request.parts().isEmpty()
-        && request.checks().stream().allMatch(this::holdsWithoutKeyspace)) {
-      return new Result.Transacted(Result.Transacted.ALL_HOLD, List.of());
-    }
     store.expiries.keepUp(deadline);
-    Plan plan = new Plan(deadline);
-    Operation command = plan.command(request);
-    WriteLimits.PROCESS.check(command);
-    return Commit.run(
-        store, plan.stripes, wait, deadline, commit -> commit.stageAlone(command, receipt));
-  }
-
-  /** A transaction that has only found keys absent must not create their keyspace. */
-  private boolean holdsWithoutKeyspace(Check check) {
-    Arguments.checkKeyspace(check.keyspace());
-    return check instanceof Check.Unchanged key
-        && key.version() == null
-        && store.directory.find(key.keyspace()) == null;
+    while (true) {
+      Plan plan = new Plan(deadline);
+      Operation command = plan.command(request);
+      WriteLimits.PROCESS.check(command);
+      Supplier<Result> run =
+          () ->
+              Commit.run(
+                  store,
+                  plan.stripes,
+                  wait,
+                  deadline,
+                  commit -> commit.stageAlone(command, receipt));
+      Result result =
+          plan.absent.isEmpty() ? run.get() : store.directory.whileAbsent(plan.absent, run);
+      if (result != null) {
+        return result;
+      }
+      deadline.check(Outcome.NOT_APPLIED);
+    }
   }
 
   @Override

@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,9 @@ final class KeyspaceDirectory {
 
   static final String NO_POOL = "";
 
+  /** The number under which a transaction reads a keyspace that does not exist. */
+  static final int ABSENT = Integer.MAX_VALUE;
+
   private final StorageEngine engine;
   private final Table meta;
   private final int valueLimitBytes;
@@ -50,6 +56,10 @@ final class KeyspaceDirectory {
   private final ConcurrentHashMap<String, KeyspaceTable> byName = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, KeyspaceTable> byNumber = new ConcurrentHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
+
+  /** The read lock keeps new keyspaces from appearing, since they have no key locks before. */
+  private final ReadWriteLock appearance = new ReentrantReadWriteLock();
+
   private volatile int limit = Integer.MAX_VALUE;
   private volatile int lastNumber;
 
@@ -121,7 +131,12 @@ final class KeyspaceDirectory {
   private void add(KeyspaceTable keyspace) {
     byNumber.put(keyspace.route().number(), keyspace);
     lifetimes.defined(keyspace.definition());
-    byName.put(keyspace.route().name(), keyspace);
+    appearance.writeLock().lock();
+    try {
+      byName.put(keyspace.route().name(), keyspace);
+    } finally {
+      appearance.writeLock().unlock();
+    }
   }
 
   private KeyspaceTable table(KeyspaceRoute route) {
@@ -161,6 +176,25 @@ final class KeyspaceDirectory {
 
   @Nullable KeyspaceTable find(String name) {
     return byName.get(name);
+  }
+
+  /** Returns a route with the number {@link #ABSENT}, and the limits of a new keyspace. */
+  KeyspaceRoute absent(String name) {
+    return new KeyspaceRoute(
+        name, ABSENT, NO_POOL, route, EngineLimits.GUARANTEED_KEY_BYTES, valueLimitBytes);
+  }
+
+  /**
+   * Runs a task while some keyspaces stay absent, or returns null if one of them exists. The task
+   * must not create a keyspace.
+   */
+  <T> @Nullable T whileAbsent(List<String> names, Supplier<T> task) {
+    appearance.readLock().lock();
+    try {
+      return names.stream().anyMatch(byName::containsKey) ? null : task.get();
+    } finally {
+      appearance.readLock().unlock();
+    }
   }
 
   /** Sets the number of keyspaces at which creating another one fails. */

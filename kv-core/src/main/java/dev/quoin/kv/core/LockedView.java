@@ -197,6 +197,9 @@ final class LockedView implements WriteView {
   }
 
   private @Nullable Bytes stored(int number, Bytes key) {
+    if (number == KeyspaceDirectory.ABSENT) {
+      return null;
+    }
     Bytes stored = VerifiedLookup.get(store.engine, keyspace(number).table(), key);
     missing = stored == null ? key : null;
     return stored;
@@ -242,6 +245,8 @@ final class LockedView implements WriteView {
     if (number == ExpiryIndex.KEYSPACE) {
       changes.removeFromIndex(key);
       return;
+    } else if (number == KeyspaceDirectory.ABSENT) {
+      return;
     }
     KeyspaceTable keyspace = keyspace(number);
     if (!key.equals(missing)) {
@@ -262,6 +267,9 @@ final class LockedView implements WriteView {
 
   @Override
   public Result.Measured measure(int number, KeyRange range) {
+    if (number == KeyspaceDirectory.ABSENT) {
+      return new Result.Measured(0, 0);
+    }
     long count = 0;
     long digest = 0;
     try (Cursor cursor = store.engine.scan(keyspace(number).table(), ScanRange.forward(range))) {

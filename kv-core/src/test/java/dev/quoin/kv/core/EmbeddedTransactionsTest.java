@@ -12,6 +12,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
+import dev.quoin.kv.Route;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
@@ -32,12 +33,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EmbeddedTransactionsTest {
   private static final int ACCOUNTS = 10;
@@ -61,6 +65,52 @@ class EmbeddedTransactionsTest {
 
   private static Bytes account(int number) {
     return utf8("account-" + number);
+  }
+
+  @Test
+  void transactionCreatesOnlyTheKeyspacesInWhichItMayStoreAnEntry() {
+    Bytes key = utf8("k");
+    kv.inTransaction(tx -> {
+      assertThat(tx.get("got", key)).isEmpty();
+      assertThat(tx.scan("scanned", Scan.all()).entries()).isEmpty();
+      tx.delete("deleted", key);
+      tx.put("written", key, key);
+    });
+    kv.inTransaction(tx -> assertThat(tx.scan("scanned", Scan.all()).entries()).isEmpty());
+    TransactionResult result =
+        kv.transact(
+            TransactionRequest.builder()
+                .ifAbsent("compared", key)
+                .then(
+                    new TransactionRequest.Get("read", key),
+                    new TransactionRequest.Increment("written", utf8("n"), 1))
+                .build());
+
+    assertThat(result.succeeded()).isTrue();
+    assertThat(kv.keyspaces()).containsExactly("written");
+    kv.createKeyspace("got", Route.tuple());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void firstWriteOfAKeyspaceConflictsWithATransactionThatFoundItEmpty(boolean scans) {
+    Bytes key = utf8("k");
+    List<Boolean> found = new ArrayList<>();
+    kv.inTransaction(tx -> {
+      found.add(
+          scans
+              ? !tx.scan("today", Scan.all()).entries().isEmpty()
+              : tx.get("today", key).isPresent());
+      if (!found.getLast()) {
+        CompletableFuture.runAsync(
+                () -> kv.keyspace("today").put(key, key), task -> Thread.ofVirtual().start(task))
+            .join();
+        tx.put("alerts", key, key);
+      }
+    });
+
+    assertThat(found).containsExactly(false, true);
+    assertThat(kv.keyspace("alerts").get(key)).isEmpty();
   }
 
   private static long sum(Transaction tx) {

@@ -78,7 +78,7 @@ public final class KeyspaceChanges {
     if (!actual.equals(wanted)) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
-          "cannot create keyspace %s with the route %s, because it exists with the route %s; create a keyspace before its first write, or choose another name"
+          "cannot create keyspace %s with the route %s, because it exists with the route %s; create a keyspace before its first write, and in a cluster before the first transaction that reads it, or choose another name"
               .formatted(name, wanted, actual));
     }
   }
