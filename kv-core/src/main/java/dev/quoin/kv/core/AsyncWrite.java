@@ -13,6 +13,8 @@ final class AsyncWrite<T> extends AsyncCall<T> {
   /** Whether it waits for the disk without a thread, so that a burst of calls shares few syncs. */
   private final boolean defersSync;
 
+  private final StoreMeters.@Nullable UnsyncedCall metered;
+
   AsyncWrite(
       EmbeddedStore store,
       EmbeddedKeyspace keyspace,
@@ -21,12 +23,14 @@ final class AsyncWrite<T> extends AsyncCall<T> {
       boolean returnsValues,
       boolean defersSync,
       Function<EmbeddedKeyspace, T> operation) {
+    StoreMeters.UnsyncedCall call = defersSync ? store.meters.beginUnsynced() : null;
     super(
         store,
         keyspace,
         bytes,
         values,
-        defersSync ? operation.compose(EmbeddedKeyspace::syncedByCaller) : operation);
+        defersSync ? view -> operation.apply(view.syncedByCaller(call)) : operation);
+    this.metered = call;
     this.defersSync = defersSync;
     this.room = returnsValues ? store.accepted.writeResults().newRoom() : null;
   }
@@ -56,9 +60,11 @@ final class AsyncWrite<T> extends AsyncCall<T> {
       try {
         store.syncs.await(ticket);
       } catch (RuntimeException | Error e) {
+        record(e);
         fail(e);
         return;
       }
+      record(null);
       end(completion, resultBytes);
     });
   }
@@ -77,8 +83,15 @@ final class AsyncWrite<T> extends AsyncCall<T> {
       } catch (RuntimeException | Error e) {
         failure.addSuppressed(e);
       }
+      record(failure);
       fail(failure);
     });
+  }
+
+  private void record(@Nullable Throwable failure) {
+    if (metered != null) {
+      metered.end(failure);
+    }
   }
 
   @Override

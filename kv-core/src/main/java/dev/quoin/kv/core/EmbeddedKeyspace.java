@@ -70,8 +70,11 @@ final class EmbeddedKeyspace
   /** Null unless this is the view of a bulk call. */
   private final @Nullable DeferredSync bulk;
 
+  /** Null unless this is the view of one asynchronous write, which is recorded after its sync. */
+  private final StoreMeters.@Nullable UnsyncedCall metered;
+
   EmbeddedKeyspace(EmbeddedStore store, String name, Duration timeout) {
-    this(store, name, timeout, Commit.Wait.HERE, null);
+    this(store, name, timeout, Commit.Wait.HERE, null, null);
   }
 
   private EmbeddedKeyspace(
@@ -79,7 +82,8 @@ final class EmbeddedKeyspace
       String name,
       Duration timeout,
       Commit.Wait wait,
-      @Nullable DeferredSync bulk) {
+      @Nullable DeferredSync bulk,
+      StoreMeters.@Nullable UnsyncedCall metered) {
     Arguments.checkTimeout(timeout);
     this.store = store;
     this.name = name;
@@ -88,6 +92,7 @@ final class EmbeddedKeyspace
     this.reads = new KeyspaceReads(store, name);
     this.writes = new KeyspaceWrites(store, name, wait);
     this.bulk = bulk;
+    this.metered = metered;
   }
 
   @Override
@@ -122,8 +127,8 @@ final class EmbeddedKeyspace
   }
 
   /** Returns a view whose writes return before they are durable, because its caller syncs. */
-  EmbeddedKeyspace syncedByCaller() {
-    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, null);
+  EmbeddedKeyspace syncedByCaller(StoreMeters.@Nullable UnsyncedCall call) {
+    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, null, call);
   }
 
   @Override
@@ -132,7 +137,8 @@ final class EmbeddedKeyspace
       return call.apply(this);
     }
     try (DeferredSync sync = new DeferredSync(store)) {
-      return call.apply(new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, sync));
+      return call.apply(
+          new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, sync, null));
     }
   }
 
@@ -143,7 +149,7 @@ final class EmbeddedKeyspace
 
   @Override
   public Keyspace unsynced() {
-    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.NEVER, null);
+    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.NEVER, null, null);
   }
 
   @Override
@@ -182,7 +188,7 @@ final class EmbeddedKeyspace
 
   @Override
   public Version put(Bytes key, Bytes value, PutOptions options) {
-    if (PutOptions.ALWAYS.equals(options) && bulk == null) {
+    if (PutOptions.ALWAYS.equals(options) && bulk == null && metered == null) {
       EscapedWrites.checkWrite(name);
       long began = store.meters.begin();
       try {
@@ -293,9 +299,12 @@ final class EmbeddedKeyspace
   private Result execute(Request write) {
     EscapedWrites.checkWrite(name);
     RequestType verb = RequestType.of(write);
+    if (metered != null) {
+      return metered.execute(verb, () -> writes.execute(write, null, deadline()));
+    }
     long began = store.meters.begin();
     try {
-      return store.meters.end(verb, began, writes.execute(write, null, deadline()));
+      return store.meters.written(verb, began, writes.execute(write, null, deadline()));
     } catch (KvException e) {
       throw store.meters.fail(verb, began, e);
     } finally {

@@ -2,11 +2,13 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.internal.wiring.EngineEvents;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,50 @@ final class StoreMeters {
       record(verb, null, began);
     }
     return result;
+  }
+
+  /** Records a write that has returned a result, which may be a failed condition. */
+  Result written(RequestType verb, long began, Result result) {
+    if (began != UNTIMED) {
+      record(verb, failureOf(result), began);
+    }
+    return result;
+  }
+
+  private static @Nullable ErrorCode failureOf(Result result) {
+    return result instanceof Result.ConditionFailed ? ErrorCode.CONDITION_FAILED : null;
+  }
+
+  /** Begins an asynchronous write. Returns null if the store is not observed. */
+  @Nullable UnsyncedCall beginUnsynced() {
+    long began = begin();
+    return began == UNTIMED ? null : new UnsyncedCall(began);
+  }
+
+  /** A write that ends only after a sync, for which it waits without its thread. */
+  final class UnsyncedCall {
+    private final long began;
+    private volatile @Nullable RequestType verb;
+    private volatile @Nullable ErrorCode failure;
+
+    private UnsyncedCall(long began) {
+      this.began = began;
+    }
+
+    Result execute(RequestType type, Supplier<Result> write) {
+      verb = type;
+      Result result = write.get();
+      failure = failureOf(result);
+      return result;
+    }
+
+    /** Records the call if it was executed, with the failure of its write or its sync, if any. */
+    void end(@Nullable Throwable thrown) {
+      RequestType executed = verb;
+      if (executed != null) {
+        record(executed, thrown instanceof KvException known ? known.code() : failure, began);
+      }
+    }
   }
 
   /** Records a call that has failed, and returns its failure. */
