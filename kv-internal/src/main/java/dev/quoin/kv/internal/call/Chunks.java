@@ -28,6 +28,9 @@ public final class Chunks {
   /** The cost of a round that writes a log entry. A read costs 1. */
   private static final int ROUND = 2;
 
+  /** The largest first window with rewrites, whose reads and decisions a conflict would waste. */
+  private static final int FIRST_REWRITES = 128;
+
   /** How a command uses its key. */
   public enum Access {
     READ,
@@ -79,10 +82,14 @@ public final class Chunks {
       }
     }
     use = busy.begin(written);
-    // Pipelines that rewrite the same keys get past each other only in short chunks.
-    boolean expectsConflicts =
-        commands.stream().anyMatch(it -> it.access == Access.REWRITE && use.isBusy(it.key));
-    window = Math.ceilDiv(commands.size(), expectsConflicts ? use.contenders() : 1);
+    window = commands.size();
+    for (Command command : commands) {
+      if (command.access == Access.REWRITE) {
+        // Pipelines that rewrite the same keys get past each other only in short chunks.
+        int share = Math.ceilDiv(commands.size(), use.isBusy(command.key) ? use.contenders() : 1);
+        window = Math.min(window, Math.min(share, FIRST_REWRITES));
+      }
+    }
   }
 
   /** Returns whether a command still lacks its outcome. */
