@@ -28,8 +28,9 @@ public interface Change {
    * was opened without {@link WatchOptions#withPrevious}, or if the value is too large to retain.
    *
    * <p>The store omits the value if the old and new values together exceed 16 MiB. It also does so
-   * once the writes that it applies together, such as a large batch of deletes, have replaced a
-   * sixteenth of the heap: at most 256 MiB, and at least 16 MiB from a heap of 128 MiB.
+   * once the deletions that it applies together have removed a sixteenth of the heap: at most 256
+   * MiB, and at least 16 MiB from a heap of 128 MiB. If updates replace as much, the watch fails
+   * with {@code HISTORY_GONE}.
    */
   Optional<Bytes> previous();
 

@@ -355,7 +355,7 @@ final class WriteFeed {
       }
       try {
         Entry entry = keyspace.reader().get(key, asOf);
-        return change.replacing(entry == null ? null : previousValues.keep(entry.value()));
+        return previousValues.addTo(change, entry == null ? null : entry.value());
       } catch (KvException e) {
         // Neither a damaged entry nor a failed engine read should fail the write.
         return change;

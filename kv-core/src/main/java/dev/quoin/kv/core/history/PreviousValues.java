@@ -10,16 +10,29 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class PreviousValues {
+  private long deletedBytes;
 
-  private long bytes;
+  /** Counted separately, so that a large deletion does not fail a watch at the next update. */
+  private long updatedBytes;
 
-  /** Returns a previous value, or null if the write has collected too much already. */
-  public @Nullable Bytes keep(@Nullable Bytes previous) {
-    if (previous == null
-        || bytes >= Math.max(HistoryBudget.defaultLimitBytes(), Share.PREVIOUS_VALUES.ofHeap())) {
-      return null;
+  /**
+   * Returns a change with its previous value, unless the write has collected too much already. A
+   * deletion then does without. An update would look like a creation, so its value stays unknown.
+   *
+   * @param previous null if the key was absent
+   */
+  public StoredChange addTo(StoredChange change, @Nullable Bytes previous) {
+    if (previous == null) {
+      return change.replacing(null);
     }
-    bytes += previous.length();
-    return previous;
+    long limit = Math.max(HistoryBudget.defaultLimitBytes(), Share.PREVIOUS_VALUES.ofHeap());
+    if (change.changed().value() == null) {
+      boolean fits = deletedBytes < limit;
+      deletedBytes += previous.length();
+      return change.replacing(fits ? previous : null);
+    }
+    boolean fits = updatedBytes < limit;
+    updatedBytes += previous.length();
+    return fits ? change.replacing(previous) : change;
   }
 }

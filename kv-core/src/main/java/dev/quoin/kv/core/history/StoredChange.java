@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param changed the change as it is reported to watches
  * @param expiresAtMillis when the entry expires, or {@link ValueHeader#NEVER}
  * @param knowsPrevious whether the writer looked for the previous value. If so, a missing one means
- *     that the key was absent, or that the value exceeded {@link PreviousValues}.
+ *     that the key was absent, or that a deletion exceeded {@link PreviousValues}.
  */
 public record StoredChange(
     int keyspace, Response.Changed changed, long expiresAtMillis, boolean knowsPrevious) {

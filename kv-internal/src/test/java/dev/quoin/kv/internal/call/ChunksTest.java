@@ -181,7 +181,7 @@ class ChunksTest {
       List<Command> commands = new ArrayList<>();
       int keys = 1 + random.nextInt(200);
       for (int left = 1 + random.nextInt(200); left > 0; left--) {
-        Access access = Access.values()[random.nextInt(1 + round % 3)];
+        Access access = List.of(Access.values()).get(random.nextInt(1 + round % 3));
         commands.add(new Command(Bytes.utf8("k" + random.nextInt(keys)), access));
       }
       String keyspace = List.of(SPREAD, SINGLE, "absent").get(random.nextInt(3));

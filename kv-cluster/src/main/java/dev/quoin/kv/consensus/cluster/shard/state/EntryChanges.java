@@ -88,9 +88,7 @@ final class EntryChanges {
   /** Sets the entry that the last change replaced, in a keyspace that keeps previous values. */
   void replaced(@Nullable StoredEntry previous) {
     changes.add(
-        changes
-            .removeLast()
-            .replacing(previous == null ? null : previousValues.keep(previous.value())));
+        previousValues.addTo(changes.removeLast(), previous == null ? null : previous.value()));
   }
 
   /** Returns the index in {@link #offsets} of a put, if its change follows from the entry alone. */
