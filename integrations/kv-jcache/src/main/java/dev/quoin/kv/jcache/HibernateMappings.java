@@ -17,6 +17,7 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.MappingMetamodel;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
+import org.hibernate.metamodel.mapping.SoftDeleteMapping;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
@@ -43,19 +44,35 @@ final class HibernateMappings {
     this.restrictions = restrictions;
   }
 
-  /**
-   * Returns the SQL that selects and orders rows, by entity and role. Persisters do not show it.
-   */
+  /** Returns what selects and orders rows, by entity and role. Persisters do not show all of it. */
   static Map<String, String> restrictions(Metadata metadata) {
     Map<String, String> sql = new HashMap<>();
-    metadata.getEntityBindings().forEach(it -> sql.put(it.getEntityName(), it.getWhere()));
+    for (var it : metadata.getEntityBindings()) {
+      List<@Nullable String> clauses =
+          Arrays.asList(
+              it.getWhere(), it.getDiscriminatorValue(), query(metadata, it.getLoaderName()));
+      sql.put(it.getEntityName(), clauses.toString());
+    }
     for (var it : metadata.getCollectionBindings()) {
       List<@Nullable String> clauses =
           Arrays.asList(
-              it.getWhere(), it.getOrderBy(), it.getManyToManyWhere(), it.getManyToManyOrdering());
+              it.getWhere(),
+              it.getOrderBy(),
+              it.getManyToManyWhere(),
+              it.getManyToManyOrdering(),
+              query(metadata, it.getLoaderName()));
       sql.put(it.getRole(), clauses.toString());
     }
     return sql;
+  }
+
+  private static @Nullable String query(Metadata metadata, @Nullable String name) {
+    if (name == null) {
+      return null;
+    }
+    var sql = metadata.getNamedNativeQueryMapping(name);
+    var hql = metadata.getNamedHqlQueryMapping(name);
+    return sql != null ? sql.getSqlQueryString() : hql != null ? hql.getHqlString() : name;
   }
 
   /** Gives each of Quoin's caches the shapes of what the factory keeps in it. */
@@ -92,6 +109,7 @@ final class HibernateMappings {
     facts.add(describe(entity.getIdentifierType()));
     facts.add(describe(entity.getPropertyNames(), entity.getPropertyTypes()));
     facts.add(columns(entity.getIdentifierMapping()));
+    facts.add(columnName(entity.getRootEntityDescriptor().getSoftDeleteMapping()));
     entity.forEachAttributeMapping(attribute -> facts.add(columns(attribute)));
     return facts;
   }
@@ -107,7 +125,8 @@ final class HibernateMappings {
         describe(collection.getIdentifierType()),
         columns(attribute.getKeyDescriptor().getKeyPart()),
         columns(attribute.getElementDescriptor()),
-        columns(attribute.getIndexDescriptor()));
+        columns(attribute.getIndexDescriptor()),
+        columnName(attribute.getSoftDeleteMapping()));
   }
 
   private Object describe(String[] names, Type[] types) {
@@ -134,12 +153,24 @@ final class HibernateMappings {
               Arrays.asList(
                   basic.getJavaTypeDescriptor().getTypeName(),
                   basic.getJdbcType().getDefaultSqlTypeCode(),
+                  constants(basic.getReturnedClass()),
                   basic.getValueConverter() instanceof JpaAttributeConverter<?, ?> converter
                       ? converter.getConverterJavaType().getTypeName()
                       : null);
           default -> List.of();
         };
     return List.of(type.getClass().getName(), type.getReturnedClass().getName(), details);
+  }
+
+  /** A column may hold an enum's ordinal, whereas the cache holds its name. */
+  private static List<String> constants(Class<?> type) {
+    return type.isEnum()
+        ? Arrays.stream(type.getEnumConstants()).map(it -> ((Enum<?>) it).name()).toList()
+        : List.of();
+  }
+
+  private static @Nullable String columnName(@Nullable SoftDeleteMapping deleted) {
+    return deleted == null ? null : deleted.getColumnName();
   }
 
   private static Object columns(@Nullable ModelPart part) {

@@ -66,6 +66,16 @@ final class HibernateTest {
           Map.entry(
               "restricted",
               List.of("/* rows */", "@org.hibernate.annotations.SQLRestriction(\"1 = 1\")")),
+          Map.entry("constants", List.of("PAPER, CLOTH", "CLOTH, PAPER")),
+          Map.entry(
+              "discriminator", List.of("DiscriminatorValue(\"N\")", "DiscriminatorValue(\"F\")")),
+          Map.entry(
+              "softlyDeleted", List.of("/* entity */", "@org.hibernate.annotations.SoftDelete")),
+          Map.entry(
+              "selected",
+              List.of(
+                  "/* entity */",
+                  "@org.hibernate.annotations.HQLSelect(query = \"from Book where id = ?1\")")),
           Map.entry("xml", List.of("", "")));
 
   private static final String XML =
@@ -110,7 +120,7 @@ final class HibernateTest {
 
       @Entity
       @org.hibernate.annotations.Cache(usage = CacheConcurrencyStrategy.STRATEGY)
-      @org.hibernate.annotations.NaturalIdCache
+      @org.hibernate.annotations.NaturalIdCache /* entity */
       public class Book extends Work implements java.util.function.Consumer<String> {
         @Id long id;
         @Column(name = "c3") String author = "Austen";
@@ -119,6 +129,8 @@ final class HibernateTest {
         /* converter */ String title = "Emma";
         @Column(name = "c5") String year = "1815";
         @Embedded Place place = new Place();
+        enum Cover { PAPER, CLOTH }
+        Cover cover = Cover.PAPER;
         @org.hibernate.annotations.NaturalId @Column(name = "c4") long prefix;
         @org.hibernate.annotations.NaturalId long suffix;
 
@@ -136,7 +148,7 @@ final class HibernateTest {
 
         /* method */
 
-        @Entity(name = "Novel")
+        @Entity(name = "Novel") @DiscriminatorValue("N")
         public static class Novel extends Book {
           /* subclass */
           String genre = "comedy";
@@ -320,6 +332,26 @@ final class HibernateTest {
     assertThat(second.read()).isEqualTo(title + REST);
     first.factory.getCache().evictAllRegions();
     assertThat(first.queriesToRead(title)).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "constants, library.Book",
+    "discriminator, library.Book$Novel",
+    "softlyDeleted, library.Book",
+    "selected, library.Book"
+  })
+  void releaseThatReadsTheRowsDifferentlyDoesNotTrustTheEntries(String change, String entity)
+      throws Exception {
+    option = "hibernate.hbm2ddl.auto=none";
+    assertThat(shapeOf(entity, change)).isNotEqualTo(shapeOf(entity, ""));
+    assertThat(shapeOf(entity, "none")).isEqualTo(shapeOf(entity, ""));
+  }
+
+  private String shapeOf(String entity, String change) throws Exception {
+    QuoinCache<?, ?> region =
+        (QuoinCache<?, ?>) new Release(change).manager.getCache("library.Book");
+    return region.shapes().of(entity);
   }
 
   @Test
