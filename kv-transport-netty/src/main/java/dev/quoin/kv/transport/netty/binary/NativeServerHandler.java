@@ -109,6 +109,15 @@ final class NativeServerHandler extends FrameHandler {
     }
   }
 
+  /** The event loop reads no pings while it decodes. */
+  @Override
+  protected void partDecoded(int bytes) {
+    if (wantsHeartbeats && heartbeat.isDueAfter(bytes)) {
+      outbox().empty(Frame.PONG, 0);
+      outbox().flush();
+    }
+  }
+
   @Override
   protected void bufferEnded() {
     dispatch();

@@ -23,7 +23,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   private static final int HEAD_END = Frame.LENGTH_BYTES + Frame.HEAD_BYTES;
 
   private final int maxFrameBytes;
-  private final FrameReader reader = new FrameReader();
+  private final FrameReader reader = new FrameReader(this::partDecoded);
 
   /** The incomplete frame received so far, including its length field. */
   private @Nullable ByteBuf partial;
@@ -68,6 +68,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
   /** Called when more bytes arrive while a frame is incomplete. */
   protected void partArrived(int bytes) {}
+
+  /** Called repeatedly while {@link #frame} reads very many keys, which may take a second. */
+  protected void partDecoded(int bytes) {}
 
   /** Called when a frame is dropped for lack of memory. The rest of the frame is skipped. */
   protected void dropped(int kind, int id) {}

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /**
  * Reads the fields of a frame from a buffer, and can be reused for the next frame. Each field is
@@ -25,6 +26,9 @@ public final class FrameReader {
   /** Far above any name or message. Decoding a string takes up to five times its size. */
   private static final int MAX_STRING_BYTES = 1 << 20;
 
+  private static final int STRINGS_PER_REPORT = 8 << 10;
+
+  private final IntConsumer progress;
   private final DecodedKeys keys = new DecodedKeys(RequestKeys.MAX_DECODED);
   private ByteBuf in = NO_BUFFER;
   private int end;
@@ -33,6 +37,16 @@ public final class FrameReader {
   private int id;
   private byte[] lastNameBytes = NOTHING;
   private String lastName = "";
+  private int strings;
+
+  public FrameReader() {
+    this(_ -> {});
+  }
+
+  /** Within a frame of very many keys, {@code progress} gets a lower bound of each step's bytes. */
+  FrameReader(IntConsumer progress) {
+    this.progress = progress;
+  }
 
   /**
    * Starts reading a frame whose length field has already been consumed.
@@ -46,6 +60,7 @@ public final class FrameReader {
     kind = buffer.readUnsignedByte();
     flags = buffer.readUnsignedByte();
     id = buffer.readInt();
+    strings = 0;
   }
 
   /** Starts reading fields that have no frame header, as in a handshake. */
@@ -172,6 +187,9 @@ public final class FrameReader {
 
   /** Reads length-prefixed bytes. */
   Bytes bytes() {
+    if (++strings % STRINGS_PER_REPORT == 0) {
+      progress.accept(STRINGS_PER_REPORT);
+    }
     return take(count(1, "byte string length"));
   }
 

@@ -62,6 +62,23 @@ final class FrameHandlerTest {
     out.writeZero(bodyBytes);
   }
 
+  @Test
+  void onlyAFrameOfVeryManyStringsReportsItsProgress() {
+    List<Integer> reports = new ArrayList<>();
+    FrameReader reader = new FrameReader(reports::add);
+    for (int strings : List.of(5_000, 5_000, 20_000)) {
+      assertThat(reports).isEmpty();
+      ByteBuf in = Unpooled.buffer();
+      frame(in, 1, 1, strings);
+      reader.begin(in, in.readInt());
+      while (reader.remaining() > 0) {
+        assertThat(reader.bytes().isEmpty()).isTrue();
+      }
+      in.release();
+    }
+    assertThat(reports).containsExactly(8_192, 8_192);
+  }
+
   private static ByteBuf threeFrames() {
     ByteBuf out = Unpooled.buffer();
     frame(out, 1, 1, 0);
