@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class Mirror<K, V> implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Mirror.class.getName());
   private static final Duration POLL = Duration.ofSeconds(1);
-  private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long MAX_LAG_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final TypedKeyspace<K, V> typed;
   private final Keyspace keyspace;
@@ -176,16 +176,12 @@ public final class Mirror<K, V> implements AutoCloseable {
   }
 
   /**
-   * Returns whether the mirror is complete, and the store has responded to its watch within the
-   * last three seconds. The mirror asks again only after the listener has received the changes of
-   * the last response, so a slow listener also makes this false.
+   * Returns whether the mirror is complete and at most three seconds behind. That requires a recent
+   * response of the store, so an outage makes this false, and so does a slow listener.
    */
   public boolean isCurrent() {
     RangeFeed open = feed;
-    return isFollowing
-        && !pauses.isClosed()
-        && open != null
-        && open.silenceNanos() < MAX_SILENCE_NANOS;
+    return isFollowing && !pauses.isClosed() && open != null && open.lagNanos() < MAX_LAG_NANOS;
   }
 
   private void run() {

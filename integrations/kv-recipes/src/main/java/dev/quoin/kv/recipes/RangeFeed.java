@@ -48,6 +48,9 @@ final class RangeFeed implements AutoCloseable {
   /** Stands in for {@link #answer} if the application has wrapped the watch. */
   private volatile long heardNanos;
 
+  /** How old the last change was when the store sent it, or 0 if no change was left. */
+  private volatile long backlogMillis;
+
   private long refusedNanos;
 
   /** Opens the watch. */
@@ -114,6 +117,10 @@ final class RangeFeed implements AutoCloseable {
       minStoreMillis = storeMillis();
       answer = latest;
     }
+    backlogMillis =
+        change.isPresent() && latest != null
+            ? Math.max(0, latest.storeMillis() - change.get().time().toEpochMilli())
+            : 0;
     return change;
   }
 
@@ -139,10 +146,12 @@ final class RangeFeed implements AutoCloseable {
     return last == null ? 0 : Math.max(minStoreMillis, last.storeMillisNow());
   }
 
-  /** Returns the time since the store last responded to the watch. */
-  long silenceNanos() {
+  /** Returns the time since the store last responded, plus the age of the change that it sent. */
+  long lagNanos() {
     WatchAnswer last = answer;
-    return last == null ? clock.nanos() - heardNanos : last.ageNanos();
+    return last == null
+        ? clock.nanos() - heardNanos
+        : last.ageNanos() + TimeUnit.MILLISECONDS.toNanos(backlogMillis);
   }
 
   @Override

@@ -75,6 +75,26 @@ class MirrorExpiryTest {
   }
 
   @Test
+  void mirrorThatGetsOldChangesIsNotCurrent() {
+    tokens.put(LISTED, VALUE);
+    AtomicBoolean isBusy = new AtomicBoolean(true);
+    try (Mirror<Bytes, Bytes> mirror =
+        Mirror.of(reader.kv().keyspace("tokens"), KeyRange.prefix(WATCHED))
+            .platform(reader.platform())
+            .onChange((_, _) -> testbed.run(Duration.ofSeconds(isBusy.getAndSet(false) ? 10 : 1)))
+            .start()) {
+      testbed.until("the listing", mirror::isCurrent);
+      tokens.put(WATCHED, VALUE);
+      testbed.until("the first change", () -> mirror.asMap().size() == 1);
+      tokens.put(WATCHED.concat(VALUE), VALUE);
+
+      testbed.until("the late change", () -> mirror.asMap().size() == 2);
+      assertThat(mirror.isCurrent()).isFalse();
+      testbed.until("the mirror to catch up", mirror::isCurrent);
+    }
+  }
+
+  @Test
   void entriesOfALeaseStayUntilItEnds() {
     Lease lease = kv.lease(Duration.ofSeconds(6));
     lease.put("tokens", LISTED, VALUE);
