@@ -71,7 +71,7 @@ final class StoredRow<V> {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
         layout.describe(index, id)
-            + ": the codec cannot decode the row; correct the codec, or replace or delete the row",
+            + ": the codec cannot decode the row; correct the codec or its secret, or replace or delete the row",
         cause);
   }
 }
