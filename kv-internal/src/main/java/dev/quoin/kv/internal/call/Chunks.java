@@ -28,7 +28,7 @@ public final class Chunks {
   /** The cost of a round that writes a log entry. A read costs 1. */
   private static final int ROUND = 2;
 
-  /** The largest first window with rewrites, whose reads and decisions a conflict would waste. */
+  /** The first window of rewrites on a standalone node, where any key may turn out to be busy. */
   private static final int FIRST_REWRITES = 128;
 
   /** How a command uses its key. */
@@ -84,10 +84,11 @@ public final class Chunks {
     use = busy.begin(written);
     window = commands.size();
     for (Command command : commands) {
-      if (command.access == Access.REWRITE) {
-        // Pipelines that rewrite the same keys get past each other only in short chunks.
-        int share = Math.ceilDiv(commands.size(), use.isBusy(command.key) ? use.contenders() : 1);
-        window = Math.min(window, Math.min(share, FIRST_REWRITES));
+      // Pipelines that rewrite the same keys get past each other only in short chunks.
+      if (command.access == Access.REWRITE && map == null) {
+        window = FIRST_REWRITES;
+      } else if (command.access == Access.REWRITE && use.isBusy(command.key)) {
+        window = Math.ceilDiv(commands.size(), use.contenders());
       }
     }
   }

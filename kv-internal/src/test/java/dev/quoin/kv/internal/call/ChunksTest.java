@@ -84,7 +84,15 @@ class ChunksTest {
   void pipelineOnItsOwnKeysIsOneChunk(Access access) {
     beginOthers(SPREAD, commands(Access.WRITE, "other", 20));
 
-    assertThat(attempts(SPREAD, commands(access, "k", 20))).hasSize(1);
+    assertThat(attempts(SPREAD, commands(access, "k", 1_000))).hasSize(1);
+  }
+
+  @Test
+  void standaloneNodeBeginsOnlyRewritesWithAShortChunk() {
+    assertThat(new Chunks(commands(Access.WRITE, "k", 1_000), SINGLE, null, busy).next())
+        .isEqualTo(1_000);
+    assertThat(new Chunks(commands(Access.REWRITE, "k", 1_000), SINGLE, null, busy).next())
+        .isEqualTo(128);
   }
 
   @Test
