@@ -69,7 +69,7 @@ final class PairsTest {
   @Test
   @Tag("integration")
   void committedSeedReachesEveryPairThatIsNotExcluded() {
-    Set<Pair> met = run(3, true);
+    Set<Pair> met = run(4, true);
 
     assertThat(
             CALLS.keySet().stream()
