@@ -92,7 +92,7 @@ final class RunbookCluster implements AutoCloseable {
 
           @Override
           public void createDirectories(Path path) throws IOException {
-            if (path.toString().matches(".*/groups/\\d+/.*") && !Files.exists(path)) {
+            if (path.toString().matches(".*/groups/\\d+(/.*)?") && !Files.exists(path)) {
               newReplicas.join();
             }
             super.createDirectories(path);
@@ -104,7 +104,7 @@ final class RunbookCluster implements AutoCloseable {
     running.put(node, Node.start(NodeConfig.read(config, Map.of()), parts));
   }
 
-  /** Blocks the nodes when they create the directory of a replica's engine. */
+  /** Blocks the nodes when they create a directory for a replica. */
   void holdNewReplicas() {
     newReplicas = new CompletableFuture<>();
   }
