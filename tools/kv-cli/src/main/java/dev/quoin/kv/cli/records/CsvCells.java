@@ -31,8 +31,14 @@ final class CsvCells {
   /** Spreadsheets for East Asian languages accept these signs too. */
   private static final String FULL_WIDTH_SIGNS = characters(Bytes.utf8("－|＋|＝|＠"));
 
-  private static final Pattern FORMULA =
-      Pattern.compile(NOT_A_NUMBER + "'*+[ \n]*+([-+=@\t\r]|" + FULL_WIDTH_SIGNS + ")");
+  private static final Pattern FORMULA = Pattern.compile(NOT_A_NUMBER + "'*+ *+[-+=@\t\r]");
+
+  /** In stored dumps, a lone apostrophe before a {@link #RARE_FORMULA} is data. */
+  private static final String RARE_GUARD = "'\\";
+
+  /** A formula after a line feed, or with a full-width sign. */
+  private static final Pattern RARE_FORMULA =
+      Pattern.compile("('\\\\)*+( *+\n[ \n]*+[-+=@\t\r]|[ \n]*+(" + FULL_WIDTH_SIGNS + "))");
 
   /** A spreadsheet may also split a line at a semicolon or a tab, and find a formula after it. */
   private static final Pattern OTHER_SEPARATOR = Pattern.compile("[;\t]");
@@ -57,17 +63,27 @@ final class CsvCells {
   /** Appends the cell that a dump writes for a key or value. */
   static void print(Bytes field, StringBuilder row) throws IOException {
     String text = characters(field);
-    String cell = FORMULA.matcher(text).lookingAt() ? "'" + text : text;
+    String cell = guardOf(text) + text;
     (OTHER_SEPARATOR.matcher(cell).find() ? QUOTED : FORMAT).print(cell, row, row.isEmpty());
   }
 
-  /** Removes the apostrophe that {@link #print} adds. */
+  private static String guardOf(String text) {
+    if (FORMULA.matcher(text).lookingAt()) {
+      return "'";
+    }
+    return RARE_FORMULA.matcher(text).lookingAt() ? RARE_GUARD : "";
+  }
+
+  /** Removes the guard that {@link #print} adds. */
   static Bytes unguard(Bytes cell) {
     if (cell.isEmpty() || cell.byteAt(0) != '\'') {
       return cell;
     }
-    Bytes field = cell.slice(1, cell.length());
-    return FORMULA.matcher(characters(field)).lookingAt() ? field : cell;
+    String text = characters(cell);
+    String guard = text.startsWith(RARE_GUARD) ? RARE_GUARD : "'";
+    return guardOf(text.substring(guard.length())).equals(guard)
+        ? cell.slice(guard.length(), cell.length())
+        : cell;
   }
 
   private static String characters(Bytes bytes) {

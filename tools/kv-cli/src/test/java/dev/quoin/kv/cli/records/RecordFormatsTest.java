@@ -231,10 +231,14 @@ class RecordFormatsTest {
     return Stream.of(
         Arguments.of("Ann;=1+1", "\"Ann;=1+1\""),
         Arguments.of("Bob\t=2+2", "\"Bob\t=2+2\""),
-        Arguments.of("\n=3+3", "\"'\n=3+3\""),
+        Arguments.of("\n=3+3", "\"'\\\n=3+3\""),
         Arguments.of("\ntext", "\"\ntext\""),
-        Arguments.of("＝4+4", "'＝4+4"),
-        Arguments.of("'＠a", "''＠a"));
+        Arguments.of("＝4+4", "'\\＝4+4"),
+        Arguments.of("'\\＝5", "'\\'\\＝5"),
+        Arguments.of("'\\=6", "'\\=6"),
+        // Preview 14 has written these cells too.
+        Arguments.of("'\n=7", "\"'\n=7\""),
+        Arguments.of("'＠a", "'＠a"));
   }
 
   @Test
