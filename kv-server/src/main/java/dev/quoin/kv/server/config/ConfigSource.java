@@ -16,31 +16,27 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 
-/**
- * Parses a file, a pipe or a text with all of its {@link Includes}, or throws INVALID_ARGUMENT.
- * {@code skipped} receives the names of the optional includes that do not exist.
- */
+/** Parses a file, a pipe or a text with all of its {@link Includes}, or throws INVALID_ARGUMENT. */
 final class ConfigSource {
   private static final int MAX_INCLUDE_DEPTH = 50;
 
   private ConfigSource() {}
 
-  static Config parse(String text, String origin, Consumer<String> skipped) {
+  static Config parse(String text, String origin) {
     try {
       return ConfigFactory.parseString(
           text,
           ConfigParseOptions.defaults()
               .setOriginDescription(origin)
-              .setIncluder(Includes.ofText(skipped)));
+              .setIncluder(Includes.ofText()));
     } catch (ConfigException e) {
       throw malformed(e, text);
     }
   }
 
   /** Parses a file that {@code depth} nested includes have led to. */
-  static Config parse(Path file, int depth, Consumer<String> skipped) {
+  static Config parse(Path file, int depth) {
     if (depth > MAX_INCLUDE_DEPTH) {
       throw Settings.error(
           "includes are nested more than %s deep at %s; check whether it includes itself"
@@ -53,7 +49,7 @@ final class ConfigSource {
     ConfigParseOptions options =
         ConfigParseOptions.defaults()
             .setAllowMissing(false)
-            .setIncluder(Includes.ofFile(paths, depth, skipped));
+            .setIncluder(Includes.ofFile(paths, depth));
     try {
       // Only parseFile records the file of each value, but it would find a pipe empty by now.
       return Files.isRegularFile(file) && !paths.isEmpty()

@@ -1,6 +1,5 @@
 package dev.quoin.kv.server.config;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
@@ -8,7 +7,6 @@ import com.typesafe.config.ConfigIncluderClasspath;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigIncluderURL;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigParseOptions;
 import java.io.File;
 import java.net.MalformedURLException;
 import java.net.URISyntaxException;
@@ -19,16 +17,15 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the {@code include} statements of one file or text.
  *
- * <p>The parser's own includer skips a file that it cannot read or whose extension it does not
- * know, and every include of a file that was named without a directory. A node could then start
- * without its data or its security. This one skips only a file that is known not to exist.
+ * <p>The parser's own includer skips a file that is missing or unreadable, or whose extension it
+ * does not know, and every include of a file that was named without a directory. A node could then
+ * start without its data or its security. This one skips nothing, even without {@code required}.
  */
 final class Includes
     implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL, ConfigIncluderClasspath {
@@ -39,23 +36,19 @@ final class Includes
   private final boolean isPipe;
   private final int depth;
 
-  /** Receives the name of each include that is skipped. */
-  private final Consumer<String> skipped;
-
-  private Includes(List<Path> includingPaths, boolean isPipe, int depth, Consumer<String> skipped) {
-    this.skipped = skipped;
+  private Includes(List<Path> includingPaths, boolean isPipe, int depth) {
     this.includingPaths = includingPaths;
     this.isPipe = isPipe;
     this.depth = depth;
   }
 
   /** Looks beside each of the including file's paths in turn. An anonymous pipe has none. */
-  static Includes ofFile(List<Path> paths, int depth, Consumer<String> skipped) {
-    return new Includes(paths, paths.isEmpty(), depth, skipped);
+  static Includes ofFile(List<Path> paths, int depth) {
+    return new Includes(paths, paths.isEmpty(), depth);
   }
 
-  static Includes ofText(Consumer<String> skipped) {
-    return new Includes(List.of(), false, 0, skipped);
+  static Includes ofText() {
+    return new Includes(List.of(), false, 0);
   }
 
   @Override
@@ -75,43 +68,43 @@ final class Includes
       return file.get();
     }
     // As HOCON specifies, a name that is not a file may be a resource.
-    String resource = name.replaceFirst("^/", "");
-    Config found =
-        ConfigFactory.parseResourcesAnySyntax(
-            resource, plainOptions(context).setAllowMissing(true));
-    if (!found.isEmpty()) {
-      return found.root();
+    Optional<ConfigObject> resource = parseResource(name.replaceFirst("^/", ""));
+    if (resource.isPresent()) {
+      return resource.get();
     }
     if (includingPaths.isEmpty() && !path.isAbsolute() && (isPipe || !filesNamed(path).isEmpty())) {
       throw refusal(name, "this configuration is not a file in a directory; use a full path");
     }
-    return absent(context, name);
+    throw absent(name);
   }
 
   @Override
   public ConfigObject includeFile(ConfigIncludeContext context, File file) {
     Path path = asPath(file.getPath());
     return parseFirst(Stream.concat(Stream.of(path), siblings(path)))
-        .orElseGet(() -> absent(context, file.getPath()));
+        .orElseThrow(() -> absent(file.getPath()));
   }
 
   @Override
   public ConfigObject includeURL(ConfigIncludeContext context, URL url) {
     return url.getProtocol().equals("file")
         ? includeFile(context, asFile(url))
-        : ConfigFactory.parseURL(url, plainOptions(context)).root();
+        : ConfigFactory.parseURL(url, RequiredIncludes.OPTIONS).root();
   }
 
   @Override
   public ConfigObject includeResources(ConfigIncludeContext context, String resource) {
-    return ConfigFactory.parseResourcesAnySyntax(resource, plainOptions(context)).root();
+    return parseResource(resource).orElseThrow(() -> absent(resource));
   }
 
-  /**
-   * Leaves the includes inside a resource or a download, which are relative to it, to the parser.
-   */
-  private static ConfigParseOptions plainOptions(ConfigIncludeContext context) {
-    return ConfigParseOptions.defaults().setAllowMissing(context.parseOptions().getAllowMissing());
+  private static Optional<ConfigObject> parseResource(String name) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    boolean exists =
+        Stream.concat(Stream.of(""), EXTENSIONS.stream())
+            .anyMatch(extension -> loader.getResource(name + extension) != null);
+    return exists
+        ? Optional.of(ConfigFactory.parseResourcesAnySyntax(name, RequiredIncludes.OPTIONS).root())
+        : Optional.empty();
   }
 
   private Stream<Path> siblings(Path path) {
@@ -126,7 +119,7 @@ final class Includes
             .findFirst()
             .orElse(List.of());
     return files.stream()
-        .map(file -> ConfigSource.parse(file, depth + 1, skipped).root())
+        .map(file -> ConfigSource.parse(file, depth + 1).root())
         .reduce(ConfigObject::withFallback);
   }
 
@@ -146,16 +139,12 @@ final class Includes
     return !Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
   }
 
-  private ConfigObject absent(ConfigIncludeContext context, String name) {
-    if (name.contains("*") || name.contains("${") || name.startsWith("~/")) {
-      throw refusal(
-          name, "wildcards, variables and ~ are not expanded; write out each file's path");
-    }
-    if (!context.parseOptions().getAllowMissing()) {
-      throw refusal(name, "the file is required, but does not exist");
-    }
-    skipped.accept(name);
-    return ConfigFactory.empty().root();
+  private static RuntimeException absent(String name) {
+    return refusal(
+        name,
+        name.contains("*") || name.contains("${") || name.startsWith("~/")
+            ? "wildcards, variables and ~ are not expanded; write out each file's path"
+            : "it does not exist; provide the file, even if empty, or remove the include");
   }
 
   @SuppressWarnings("deprecation") // URI rejects some URLs that the parser accepts.

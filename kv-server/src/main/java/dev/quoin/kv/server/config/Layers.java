@@ -19,8 +19,6 @@ import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,26 +38,21 @@ final class Layers {
 
   private final Config userConfig;
 
-  private final List<String> skippedIncludes;
-
-  private Layers(Config userConfig, List<String> skippedIncludes) {
+  private Layers(Config userConfig) {
     this.userConfig = userConfig;
-    this.skippedIncludes = skippedIncludes;
   }
 
   static Layers file(Path file) {
-    List<String> skipped = new ArrayList<>();
-    return new Layers(ConfigSource.parse(file, 0, skipped::add), skipped);
+    return new Layers(ConfigSource.parse(file, 0));
   }
 
   static Layers text(String text, String origin) {
-    List<String> skipped = new ArrayList<>();
-    return new Layers(ConfigSource.parse(text, origin, skipped::add), skipped);
+    return new Layers(ConfigSource.parse(text, origin));
   }
 
   static Layers values(Map<String, String> settings, String origin) {
     try {
-      return new Layers(ConfigFactory.parseMap(settings, origin), List.of());
+      return new Layers(ConfigFactory.parseMap(settings, origin));
     } catch (ConfigException e) {
       throw ConfigSource.malformed(e);
     }
@@ -81,16 +74,6 @@ final class Layers {
 
   static boolean isDefault(ConfigOrigin origin) {
     return origin.filename() == null && origin.description().startsWith(REFERENCE);
-  }
-
-  /** Returns a warning for each included file that does not exist. */
-  List<String> missingIncludes() {
-    return skippedIncludes.stream()
-        .distinct()
-        .map(name ->
-            "the configuration includes \"%s\", which does not exist, so its settings are missing; provide the file, even if empty, or remove the include"
-                .formatted(name))
-        .toList();
   }
 
   /** Returns the merged settings, with the given environment applied. */

@@ -6,7 +6,6 @@ import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -82,8 +81,7 @@ public final class NodeSettings {
     Settings settings = layers.withEnvironment(environment);
     NodeConfig config = NodeConfig.read(settings.unread(), environment, HeapShare.WHOLE, null);
     List<String> misplaced = MisplacedSettings.find(layers.outside(environment), settings, config);
-    List<String> unused = new ArrayList<>(layers.missingIncludes());
-    unused.addAll(UnusedSettings.find(settings, config));
+    List<String> unused = UnusedSettings.find(settings, config);
     return new NodeSettings(
         config,
         LoggingConfig.read(settings.unread().block("logging")),
@@ -153,10 +151,7 @@ public final class NodeSettings {
     return source == null ? List.of() : source.misplaced;
   }
 
-  /**
-   * Returns messages about the settings that have no effect because of other settings, and about
-   * included files that do not exist.
-   */
+  /** Returns messages about the settings that have no effect because of other settings. */
   public List<String> unused() {
     return source == null ? List.of() : source.unused;
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.KvException;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An included file is read or refused, and skipped only if it does not exist. */
+/** An included file is read or refused, and never skipped. */
 class IncludesTest {
   private static final String NAMED = "quoin.node.name = included";
 
@@ -50,9 +52,12 @@ class IncludesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\"none.conf\"", "\"no/ne\"", "file(\"none\")", "classpath(\"none\")"})
-  void absentFileIsSkippedUnlessRequired(String what) throws IOException {
-    assertThat(include(what).name()).isEqualTo("node-1");
-    assertThatThrownBy(() -> include("required(" + what + ")")).isInstanceOf(KvException.class);
+  void absentFileIsRefusedWithOrWithoutRequired(String what) {
+    for (String form : new String[] {what, "required(" + what + ")"}) {
+      assertThatThrownBy(() -> include(form))
+          .isInstanceOf(KvException.class)
+          .hasMessageContainingAll("cannot include", "does not exist", "remove the include");
+    }
   }
 
   @ParameterizedTest
@@ -102,27 +107,40 @@ class IncludesTest {
     String file = "include \"%s\"".formatted(write("common.conf", NAMED));
     assertThat(NodeConfig.parse(file, "text", Map.of()).name()).isEqualTo("included");
     String resource = "include \"dev/quoin/kv/server/config/reference\"";
-    assertThat(ConfigSource.parse(resource, "text", name -> {}).hasPath("quoin.node.name"))
-        .isTrue();
-    assertThat(ConfigSource.parse("include \"none\"", "text", name -> {}).isEmpty()).isTrue();
+    assertThat(ConfigSource.parse(resource, "text").hasPath("quoin.node.name")).isTrue();
+    assertThatThrownBy(() -> ConfigSource.parse("include \"none\"", "text"))
+        .hasMessageContaining("does not exist");
     // This file is in the working directory.
-    assertThatThrownBy(() -> ConfigSource.parse("include \"pom.xml\"", "text", name -> {}))
+    assertThatThrownBy(() -> ConfigSource.parse("include \"pom.xml\"", "text"))
         .hasMessageContaining("use a full path");
   }
 
   @Test
-  void missingOptionalFileIsReportedAndTheRestIsRead() throws IOException {
-    write("common.conf", NAMED + "\ninclude \"securty.conf\"");
+  void missingNestedFileIsRefusedAndAnEmptyOneIsRead() throws IOException {
+    write("common.conf", NAMED + "\ninclude \"security.conf\"");
     Path file = write("node.conf", "include \"common.conf\"");
 
-    NodeSettings settings = NodeSettings.read(file, Map.of());
+    assertThatThrownBy(() -> NodeSettings.read(file, Map.of()))
+        .hasMessageContainingAll("\"security.conf\"", "does not exist");
+    write("security.conf", "");
+    assertThat(NodeSettings.read(file, Map.of()).config().name()).isEqualTo("included");
+  }
 
-    assertThat(settings.config().name()).isEqualTo("included");
-    assertThat(settings.unused())
-        .singleElement()
-        .asString()
-        .contains("\"securty.conf\"", "does not exist");
-    write("securty.conf", "");
-    assertThat(NodeSettings.read(file, Map.of()).unused()).isEmpty();
+  @ParameterizedTest
+  @ValueSource(strings = {"\"inner.conf\"", "\"inner\"", "classpath(\"jar/inner.conf\")"})
+  void includeInsideAResourceIsRequiredToo(String what) throws IOException {
+    write("classes/jar/outer.conf", "include " + what);
+    Thread thread = Thread.currentThread();
+    ClassLoader original = thread.getContextClassLoader();
+    URL[] classPath = {directory.resolve("classes").toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(classPath, original)) {
+      thread.setContextClassLoader(loader);
+
+      assertThatThrownBy(() -> include("\"jar/outer\"")).hasMessageContaining("inner");
+      write("classes/jar/inner.conf", NAMED);
+      assertThat(include("\"jar/outer\"").name()).isEqualTo("included");
+    } finally {
+      thread.setContextClassLoader(original);
+    }
   }
 }
