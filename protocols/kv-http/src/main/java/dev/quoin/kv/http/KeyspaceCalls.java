@@ -33,7 +33,7 @@ final class KeyspaceCalls {
 
   static NextAction create(HttpCall call) {
     String pool = Objects.requireNonNullElse(call.text("pool"), "");
-    RouteRule rule = RouteRule.parse(Objects.requireNonNullElse(call.text("route"), "whole"));
+    RouteRule rule = RouteRule.parse(Objects.requireNonNullElse(call.text("route"), "tag"));
     return sendCreate(new Request.CreateKeyspace(call.keyspace(), pool, rule));
   }
 

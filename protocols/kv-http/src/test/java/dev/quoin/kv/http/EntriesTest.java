@@ -255,6 +255,22 @@ final class EntriesTest {
   }
 
   @Test
+  void keyspaceWithoutARouteKeepsTheKeysOfATagTogether() throws Exception {
+    String shop = "/v1/keyspaces/tagged";
+    assertThat(node.send("PUT", shop, "").statusCode()).isEqualTo(201);
+    String batch =
+        """
+        {"writes":[{"delete":{"key":"{a}1"}},{"delete":{"key":"%s"}}]}\
+        """;
+
+    assertThat(node.send("POST", shop + "/batch", batch.formatted("{a}2"), JSON).statusCode())
+        .isEqualTo(204);
+    assertThat(node.send("POST", shop + "/batch", batch.formatted("{b}2"), JSON).body())
+        .asString(UTF_8)
+        .contains("CROSS_SHARD", "route tag");
+  }
+
+  @Test
   void unknownPathGets404AndWrongMethodGets405() throws Exception {
     assertThat(node.get("/v1/keyspaces/default/entries/a/b").statusCode()).isEqualTo(404);
     assertThat(node.get("/").statusCode()).isEqualTo(404);

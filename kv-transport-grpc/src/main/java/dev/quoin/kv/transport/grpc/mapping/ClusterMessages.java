@@ -274,7 +274,7 @@ final class ClusterMessages {
   static Request.CreateKeyspace createKeyspace(CreateKeyspaceRequest request) {
     String route = request.getRoute();
     return new Request.CreateKeyspace(
-        request.getName(), request.getPool(), route.isEmpty() ? RouteRule.whole() : rule(route));
+        request.getName(), request.getPool(), route.isEmpty() ? RouteRule.tag() : rule(route));
   }
 
   static ChangeNodeRequest.Builder changeNode(Request.ChangeNode request) {

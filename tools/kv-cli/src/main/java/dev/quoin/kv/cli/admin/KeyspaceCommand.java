@@ -14,7 +14,6 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.cli.data.CountCommand;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
-import dev.quoin.kv.internal.lease.RunningLease;
 import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -72,10 +71,11 @@ public final class KeyspaceCommand {
     @Option(
         names = "--route",
         paramLabel = "RULE",
+        defaultValue = "tag",
         description =
-            "Routing rule: whole (the entire key), tag (the part between { and }), prefix:LENGTH, tuple (the first component of a tuple key),"
-                + " or single (all keys in one shard) (default: whole, or tag for locks).")
-    @Nullable String route;
+            "Routing rule: whole (the entire key), tag (the part between { and }, or else the entire key), prefix:LENGTH, tuple (the first component of a tuple key),"
+                + " or single (all keys in one shard) (default: ${DEFAULT-VALUE}).")
+    String route = "";
 
     Create(Terminal terminal) {
       super(terminal);
@@ -83,10 +83,7 @@ public final class KeyspaceCommand {
 
     @Override
     protected void run(KvClient client) throws IOException {
-      // With the rule whole, the queue of each lock would span the shards, which is much slower.
-      String defaultRoute = name.equals(RunningLease.KEYSPACE) ? "tag" : "whole";
-      RouteRule rule = RouteRule.parse(Objects.requireNonNullElse(route, defaultRoute));
-      client.admin().createKeyspace(name, pool, rule);
+      client.admin().createKeyspace(name, pool, RouteRule.parse(route));
       printer().result("OK", Map.of("created", name));
     }
   }

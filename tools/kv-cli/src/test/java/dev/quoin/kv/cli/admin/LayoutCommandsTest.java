@@ -331,16 +331,19 @@ final class LayoutCommandsTest {
   }
 
   @Test
-  void onlyTheKeyspaceOfLocksIsRoutedByTagByDefault() throws Exception {
+  void createdKeyspaceIsRoutedByTagAndARepeatedCreateChangesNoRule() throws Exception {
     try (LocalNodes _ = start(1, Map.of())) {
-      succeed("keyspace create locks");
-      succeed("keyspace create carts");
+      succeed("keyspace create shop");
+      succeed("keyspace create carts --route whole");
+
+      for (String name : List.of("shop", "carts")) {
+        Answer repeated = run("keyspace create " + name);
+        assertThat(repeated.code()).isOne();
+        assertThat(repeated.err()).contains("already exists");
+      }
       assertThat(succeed("keyspace list"))
-          .containsPattern("locks.*tag")
+          .containsPattern("shop.*tag")
           .containsPattern("carts.*whole");
-      succeed("keyspace drop locks");
-      succeed("keyspace create locks --route whole");
-      assertThat(succeed("keyspace list")).containsPattern("locks.*whole");
     }
   }
 }
