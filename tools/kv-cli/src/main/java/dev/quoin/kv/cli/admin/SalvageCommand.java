@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.cli.command.LostLeases;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.cli.command.ResultPrinter;
@@ -93,6 +94,7 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
     }
     lines.end();
     progress.end(report.entries());
+    LostLeases.printStep(terminal());
     ResultPrinter.of(output, terminal().out())
         .result(
             "saved %s entries in %s keyspaces to %s; %s named keys lost, %s unidentified losses, %s keys possibly stale"

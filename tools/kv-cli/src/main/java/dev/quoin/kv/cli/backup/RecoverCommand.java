@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.FailureReport;
+import dev.quoin.kv.cli.command.LostLeases;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
@@ -97,6 +98,7 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
       target.fill(recovery, names, storage);
       target.keep();
       RestoreCommand.warnAboutReplicas(recovery.layout(), names, terminal());
+      LostLeases.printStep(terminal());
       terminal().out().println("recovered " + RestoreCommand.describe(data, names, storage));
       return 0;
     } catch (KvException e) {

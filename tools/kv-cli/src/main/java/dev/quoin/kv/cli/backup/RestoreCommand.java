@@ -13,6 +13,7 @@ import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.DurationConverter;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.FailureReport;
+import dev.quoin.kv.cli.command.LostLeases;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.StoreOptions;
@@ -220,6 +221,7 @@ public final class RestoreCommand extends AdminCommand {
       target.keep();
     }
     warnAboutReplicas(layout, names, terminal());
+    LostLeases.printStep(terminal());
     return layout.isCluster() ? describe(directory, names, storage) : "into " + directory;
   }
 

@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.server;
 
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.HintPrinter;
+import dev.quoin.kv.cli.command.LostLeases;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.StoreOptions;
@@ -121,6 +122,7 @@ public final class ClusterCommand {
           target.fill(image, names, storage);
           target.keep();
         }
+        LostLeases.printStep(terminal());
         terminal()
             .out()
             .printf(
@@ -143,6 +145,7 @@ public final class ClusterCommand {
               .settings(settings)
               .storageListener(new HintPrinter(terminal()))
               .createFrom(from, routes);
+      LostLeases.printStep(terminal());
       terminal()
           .out()
           .println(

@@ -63,6 +63,20 @@ final class BackupCommandsTest {
     assertThat(run(0, "get a --keyspace late --data ~/early")).startsWith("2");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "restore --from ~/b --data ~/new",
+        "salvage --data ~/store --to ~/new",
+        "cluster create --from ~/store --nodes a --data ~/new"
+      })
+  void newStoreComesWithTheStepForHoldersOfLeasesAndNeedsNoConfirmation(String line) {
+    run(0, "put a 1 --data ~/store");
+    run(0, "backup create --data ~/store --to ~/b");
+
+    assertThat(run(0, line)).contains("stop every process that holds a lease", "longest lease");
+  }
+
   @Test
   void restoredKeyspaceKeepsItsValueLimit() {
     MmapOptions store = MmapOptions.at(directory.resolve("store"));

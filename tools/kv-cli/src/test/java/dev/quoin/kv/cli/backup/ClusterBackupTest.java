@@ -310,19 +310,19 @@ final class ClusterBackupTest {
     assertThat(fresh).doesNotExist();
 
     kv.withInput("yes\r\n");
-    assertThat(
-            kv.succeed(
-                    "recover",
-                    "--from",
-                    old.resolve("n1"),
-                    "--from",
-                    old.resolve("n2"),
-                    "--data",
-                    fresh,
-                    "--nodes",
-                    "n1")
-                .out())
-        .contains("2 of 3", "nothing");
+    Answer recovered =
+        kv.succeed(
+            "recover",
+            "--from",
+            old.resolve("n1"),
+            "--from",
+            old.resolve("n2"),
+            "--data",
+            fresh,
+            "--nodes",
+            "n1");
+    assertThat(recovered.out()).contains("2 of 3", "nothing");
+    assertThat(recovered.err()).contains("longest lease");
     try (LocalNodes nodes = new LocalNodes(fresh, 1, 0, Map.of())) {
       assertThat(content(nodes.client.keyspace("users"))).isEqualTo(users);
       assertThat(content(nodes.client.keyspace(Kv.DEFAULT_KEYSPACE))).isEqualTo(accounts);
