@@ -189,6 +189,8 @@ final class Listeners<K, V> implements AutoCloseable {
           notification(change.key(), EventType.EXPIRED, before.key(), before.value(), null));
     } else if (after != null && !after.equals(before)) {
       events.addRemote(written(change.key(), before == null ? null : before.value(), after));
+    } else if (after == null && before != null) {
+      events.addOwnDelete(before.write());
     }
   }
 

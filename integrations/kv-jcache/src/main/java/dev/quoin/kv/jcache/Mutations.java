@@ -141,7 +141,26 @@ final class Mutations<K, V> {
             : null;
     return writeAnnounced(
         event == null ? List.of() : List.of(event),
-        () -> entries.write(target, before, next, expiry));
+        () -> writeOrDelete(target, before, next, expiry, event));
+  }
+
+  /** A full store has no room for a tombstone, so a removal then deletes the entry instead. */
+  private boolean writeOrDelete(
+      Keyspace target,
+      StoredEntries.Found<V> before,
+      StoredEntries.Stored next,
+      Expiry expiry,
+      OrderedEvents.@Nullable OwnWrite event) {
+    try {
+      return entries.write(target, before, next, expiry);
+    } catch (CacheException e) {
+      if (next.value() != null || !StoredEntries.isFull(e)) {
+        throw e;
+      } else if (event != null) {
+        event.deletes(before.write());
+      }
+      return entries.deleteIfUnchanged(target, before);
+    }
   }
 
   /**

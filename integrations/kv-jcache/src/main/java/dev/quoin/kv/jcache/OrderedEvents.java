@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -116,6 +117,16 @@ final class OrderedEvents {
     return true;
   }
 
+  /**
+   * Queues the event of the removal that has {@linkplain OwnWrite#deletes deleted} a value, if any.
+   */
+  synchronized void addOwnDelete(long deletedWrite) {
+    announced.values().stream()
+        .filter(write -> Objects.equals(write.deleted, deletedWrite))
+        .findFirst()
+        .ifPresent(write -> addOwn(write.sequence));
+  }
+
   private void enqueue(Notification event) {
     if (!event.asynchronous().isEmpty()) {
       asynchronous.add(event.asynchronous(), event.bytes());
@@ -188,6 +199,7 @@ final class OrderedEvents {
     private boolean isWritten;
     private boolean isQueued;
     private boolean isAttended = true;
+    private @Nullable Long deleted;
 
     private OwnWrite(long sequence, Notification event, boolean fits) {
       this.sequence = sequence;
@@ -197,6 +209,16 @@ final class OrderedEvents {
 
     Bytes id() {
       return event.id();
+    }
+
+    /**
+     * Announces that this removal will be a plain delete. That carries no sequence, so the watch
+     * recognizes it by the write whose value it deletes.
+     */
+    void deletes(long write) {
+      synchronized (OrderedEvents.this) {
+        deleted = write;
+      }
     }
 
     private void enqueue() {

@@ -1,6 +1,7 @@
 package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
@@ -93,6 +94,11 @@ final class StoredEntries<K, V> {
         in.end();
         return stored;
       });
+    }
+
+    /** Identifies the write that stored this value. */
+    long write() {
+      return origin + sequence;
     }
 
     Bytes encode() {
@@ -279,7 +285,7 @@ final class StoredEntries<K, V> {
     }
     Stored stored = Stored.decode(entry.value());
     Bytes value = stored.value();
-    long write = stored.origin() + stored.sequence();
+    long write = stored.write();
     try {
       V decoded =
           value == null || value.equals(Unreadable.VALUE)
@@ -429,6 +435,28 @@ final class StoredEntries<K, V> {
 
   void delete(Bytes id) {
     call(() -> keyspace.delete(id));
+  }
+
+  /** Deletes an entry that has just been read. Returns false if the key has changed. */
+  boolean deleteIfUnchanged(Keyspace target, Found<V> expected) {
+    DeleteOptions options = DeleteOptions.ifVersion(Objects.requireNonNull(expected.version()));
+    return call(() -> {
+      try {
+        return target.delete(expected.id(), options);
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.CONDITION_FAILED) {
+          throw e;
+        }
+        return false;
+      }
+    });
+  }
+
+  /** Returns whether the store has rejected a write for lack of memory, disk space or quota. */
+  static boolean isFull(CacheException failure) {
+    return failure.getCause() instanceof KvException known
+        && known.code() == ErrorCode.NO_SPACE
+        && known.outcome() == Outcome.NOT_APPLIED;
   }
 
   void clear() {
