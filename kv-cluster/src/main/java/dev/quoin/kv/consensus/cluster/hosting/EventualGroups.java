@@ -414,6 +414,11 @@ public final class EventualGroups {
     }
 
     @Override
+    public boolean isFilled() {
+      return replica.isFilled();
+    }
+
+    @Override
     public CompletableFuture<Long> readIndex() {
       return CompletableFuture.failedFuture(hasNoLog());
     }

@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,9 @@ import org.jspecify.annotations.Nullable;
  * arrives after its caller has timed out.
  */
 public final class EventualShard implements Shard {
-  /** How long a read or a fast write waits for one replica before it tries another. */
+  /**
+   * How long a fast write, or a read that the local replica can answer too, waits for a replica.
+   */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(400);
 
   /** An upper bound on the clock skew between two nodes. */
@@ -301,47 +304,55 @@ public final class EventualShard implements Shard {
   @Override
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
-    CompletableFuture<ReadResult> first = readPreferred(query, consistency, seen, deadlineNanos);
+    Function<String, CompletableFuture<ReadResult>> forward =
+        node -> context.others.read(node, group, query, consistency, seen, deadlineNanos);
+    LocalShard local = context.here.apply(group);
+    String primary = leader();
+    if (local == null || !local.isFilled()) {
+      List<String> nodes = new ArrayList<>(replicas.get());
+      if (primary != null && nodes.remove(primary)) {
+        nodes.addFirst(primary);
+      }
+      if (nodes.isEmpty()) {
+        return Failure.unavailable(
+            "group " + group + " has no reachable replica with a complete copy");
+      }
+      return orNext(forward.apply(nodes.removeFirst()), () -> nodes, forward);
+    } else if (primary != null
+        && context.ring.hasBetterReplica(group)
+        && !primary.equals(context.ring.node())) {
+      // The local replica has missed writes, so it answers only if the coordinator does not.
+      return orNext(
+          context
+              .others
+              .read(primary, group, query, consistency, seen, attemptDeadline(deadlineNanos))
+              .exceptionallyCompose(failure -> local.read(query, consistency, seen, deadlineNanos)),
+          replicas,
+          forward);
+    }
+    return orNext(local.read(query, consistency, seen, deadlineNanos), replicas, forward);
+  }
+
+  /**
+   * Asks further nodes in turn if a read fails for a reason of its replica. That may be silent,
+   * unfilled, damaged or closed for its rebuild before its heartbeat says so.
+   */
+  private static CompletableFuture<ReadResult> orNext(
+      CompletableFuture<ReadResult> first,
+      Supplier<List<String>> nodes,
+      Function<String, CompletableFuture<ReadResult>> forward) {
     return first.exceptionallyCompose(failure -> {
-      // A replica may be damaged, or closed for its rebuild, before its heartbeat says so.
       KvException why = Failure.of(failure);
-      boolean isOfReplica = TableReader.isUnreadable(why) || why.code() == ErrorCode.CLOSED;
+      boolean isOfReplica =
+          TableReader.isUnreadable(why)
+              || why.code() == ErrorCode.CLOSED
+              || why.code() == ErrorCode.UNAVAILABLE;
       CompletableFuture<ReadResult> result = first;
-      for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
-        result =
-            result.exceptionallyCompose(
-                again -> context.others.read(node, group, query, consistency, seen, deadlineNanos));
+      for (String node : isOfReplica ? nodes.get() : List.<String>of()) {
+        result = result.exceptionallyCompose(again -> forward.apply(node));
       }
       return result.exceptionallyCompose(last -> first);
     });
-  }
-
-  private CompletableFuture<ReadResult> readPreferred(
-      Query query, Consistency consistency, long seen, long deadlineNanos) {
-    LocalShard local = context.here.apply(group);
-    String primary = leader();
-    if (local != null
-        && primary != null
-        && context.ring.hasBetterReplica(group)
-        && !primary.equals(context.ring.node())) {
-      // The local replica is catching up and may be missing even old entries.
-      return context
-          .others
-          .read(primary, group, query, consistency, seen, attemptDeadline(deadlineNanos))
-          .exceptionallyCompose(failure -> local.read(query, consistency, seen, deadlineNanos));
-    } else if (local != null) {
-      return local.read(query, consistency, seen, deadlineNanos);
-    }
-    List<String> present = replicas.get();
-    return present.isEmpty()
-        ? unavailable()
-        : context.others.read(
-            primary != null && present.contains(primary) ? primary : present.get(0),
-            group,
-            query,
-            consistency,
-            seen,
-            deadlineNanos);
   }
 
   @Override

@@ -158,6 +158,11 @@ class EventualRebuildTest {
       cluster.restart("n1");
       cluster.poll("n1 to be ready, because it cannot do more", cluster.node("n1")::isReady);
       assertThat(failure(() -> keyspace.get(SHARED, QUORUM))).hasMessageContaining("rebuilt");
+      Keyspace refilling = through(cluster, "n1");
+      assertThat(refilling.get(SHARED)).isPresent();
+      cluster.cut("n1");
+      assertThat(failure(() -> refilling.get(SHARED))).hasMessageContaining("complete copy");
+      cluster.heal();
 
       cluster.restart("n2");
       awaitHealth(cluster);

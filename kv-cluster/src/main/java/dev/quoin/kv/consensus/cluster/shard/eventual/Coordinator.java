@@ -333,6 +333,13 @@ public final class Coordinator {
     }
     List<Bytes> keys = query.keys();
     if (consistency == Consistency.LOCAL || consistency == Consistency.EVENTUAL) {
+      if (!own.isFilled()) {
+        return CompletableFuture.failedFuture(
+            KvException.notApplied(
+                ErrorCode.UNAVAILABLE,
+                "group %s: the replica has no complete copy of the shard; retry when another replica is reachable"
+                    .formatted(own.group())));
+      }
       return readLocal(own, query, deadlineNanos)
           .exceptionallyCompose(failure ->
               keys != null && isDamaged(failure)

@@ -5,6 +5,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogState.ActiveMove;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.cluster.shard.group.DroppedKeyspaces;
 import dev.quoin.kv.consensus.cluster.shard.group.GroupParts;
 import dev.quoin.kv.consensus.cluster.shard.group.GroupSpec;
@@ -101,6 +103,7 @@ public final class EventualReplica implements AutoCloseable {
 
   private volatile boolean isRefilling;
   private volatile boolean isObsolete;
+  private volatile boolean hasJoined;
   private volatile boolean retired;
   private volatile boolean closing;
 
@@ -248,6 +251,21 @@ public final class EventualReplica implements AutoCloseable {
     dropped = state::isDropped;
     configuration = configuration.next(state, spec.number());
     isObsolete = !spec.self().equals(state.member(spec.number(), spec.self().node().text()));
+    ActiveMove active = state.moves().get(spec.number());
+    boolean isCopying =
+        active != null
+            && active.stage() == Stage.ADDING
+            && spec.self().node().text().equals(active.move().add());
+    hasJoined = !isObsolete && !isCopying;
+  }
+
+  /**
+   * Returns whether the replica is a member that has completed its first copy or its rebuild. It
+   * may lack recent writes, whereas any other may lack every key. One that has left its group may
+   * have done so in the middle of its copy.
+   */
+  public boolean isFilled() {
+    return hasJoined && !isRefilling;
   }
 
   /**

@@ -46,6 +46,11 @@ public interface LocalShard {
   CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos);
 
+  /** Returns false for an eventual replica that rejects local reads, because it may be empty. */
+  default boolean isFilled() {
+    return true;
+  }
+
   /**
    * Returns a read index: a read that began before this call is linearizable on any replica that
    * has applied that index. Fails with UNAVAILABLE if this replica is not the leader.
