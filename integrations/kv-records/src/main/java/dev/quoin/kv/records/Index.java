@@ -60,6 +60,10 @@ public final class Index<V, I> {
    *
    * <p>While the index is being built, or catches up with the writes of processes that lack it, the
    * check costs a write one or two more requests.
+   *
+   * <p>If the {@linkplain #version(int) version} is raised on a large table, a write of a new value
+   * fails with {@code UNAVAILABLE} until the build ends. To avoid that pause, declare both versions
+   * for one release.
    */
   public static <V, I> Index<V, I> unique(
       String name, Class<I> type, Function<? super V, ? extends @Nullable I> value) {

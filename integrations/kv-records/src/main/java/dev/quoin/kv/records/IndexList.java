@@ -7,6 +7,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,17 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
 
   boolean needsWork(IndexId id) {
     return state(id) == State.BUILDING || state(id) == State.NOTED;
+  }
+
+  /** Returns the listed unique indexes that have the same name as an index, but another version. */
+  List<IndexId> otherUniqueVersions(IndexId id) {
+    List<IndexId> others = new ArrayList<>();
+    items.forEach((other, item) -> {
+      if (item.isUnique && other.name().equals(id.name()) && !other.equals(id)) {
+        others.add(other);
+      }
+    });
+    return others;
   }
 
   IndexList including(Index<?, ?> index) {

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>While the index is being built, any row may lack its entries. Another instance then sweeps the
- * rows themselves, until it finds the table larger than a lookup would read.
+ * rows themselves, until it finds the table larger than a lookup would read. {@link UniqueCheck}
+ * decides whether a write may go on after a sweep that has read nothing.
  */
 final class NoteSweeps<V> {
   /** The most rows that cannot be indexed that each sweep reads again. */
@@ -150,11 +151,14 @@ final class NoteSweeps<V> {
   private NotedValues sweep() {
     Plan now = Objects.requireNonNull(plan.get());
     NotedValues values = new NotedValues(now.known);
-    if (now.from != null) {
+    if (now.from == null) {
+      values.markPartial();
+    } else {
       TableLayout<?, V> layout = indexer.layout;
       RecordReads reads = layout.context.reads();
       Optional<List<Bytes>> ids = reads.idsUnder(prefix, now.from, maxRows);
       if (ids.isEmpty()) {
+        values.markPartial();
         plan.compareAndSet(now, new Plan(now.known, null));
       } else {
         reads.forEachValue(

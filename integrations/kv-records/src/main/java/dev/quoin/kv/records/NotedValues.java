@@ -15,6 +15,8 @@ final class NotedValues {
   private final Map<Bytes, List<Bytes>> idsByEntry = new HashMap<>();
   private final @Nullable NotedValues earlier;
   private int rows;
+  private boolean isPartial;
+  private boolean hasUndecodableRow;
   private Bytes lastId = Bytes.EMPTY;
 
   /** Creates a set that also includes {@code earlier}, if that is not null. */
@@ -25,11 +27,25 @@ final class NotedValues {
   /** Adds a row, in ascending order. It keeps the values of as many rows as a lookup would read. */
   <V> void add(Indexer<V> indexer, StoredRow<V> row) {
     lastId = row.id;
+    hasUndecodableRow |= row.isUndecodable();
     if (rows < IndexSearch.MAX_NOTES) {
       rows++;
       indexer.forEachUniqueEntry(
           row, key -> idsByEntry.computeIfAbsent(key, first -> new ArrayList<>(1)).add(row.id));
     }
+  }
+
+  /** Records that there were too many rows to read. */
+  void markPartial() {
+    isPartial = true;
+  }
+
+  boolean isPartial() {
+    return isPartial;
+  }
+
+  boolean hasUndecodableRow() {
+    return hasUndecodableRow || (earlier != null && earlier.hasUndecodableRow);
   }
 
   int rows() {

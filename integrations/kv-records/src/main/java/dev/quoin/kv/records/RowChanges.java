@@ -1,13 +1,10 @@
 package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.records.IndexList.State;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -21,14 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class RowChanges<V> {
   private final TableLayout<?, V> layout;
   private final Draft draft;
-  private final @Nullable Transaction tx;
 
   /** Null if deletes leave notes, as they normally do. */
   private final @Nullable EntrySearch search;
 
-  /** The rows that may lack their entries in each unique index, which are read once for a draft. */
-  private final Map<IndexId, NotedValues> noted = new HashMap<>();
-
+  private final UniqueCheck<V> unique;
   private @Nullable IndexList storedList;
   private boolean hasNotedDelete;
 
@@ -40,13 +34,13 @@ final class RowChanges<V> {
     this.search = search;
     this.layout = layout;
     this.draft = draft;
-    this.tx = tx;
+    this.unique = new UniqueCheck<>(layout, draft, tx);
   }
 
   int insert(List<StoredRow<V>> rows) {
-    Entry list = layout.lastSeen().entry();
-    if (list != null) {
-      draft.expect(layout.listKey, list);
+    IndexList list = layout.lastSeen();
+    if (list.entry() != null && !unique.mayRefuse(list)) {
+      draft.expect(layout.listKey, list.entry());
     }
     for (StoredRow<V> row : rows) {
       draft.expect(layout.rowKey(row.id), null);
@@ -110,7 +104,7 @@ final class RowChanges<V> {
   }
 
   private boolean isUndeclared(IndexId index) {
-    return !layout.indexers.containsKey(index) && storedList().state(index) != State.DROPPED;
+    return layout.isUndeclared(index, storedList());
   }
 
   private void forEachUniqueEntry(StoredRow<V> row, Consumer<Bytes> action) {
@@ -157,8 +151,10 @@ final class RowChanges<V> {
       if (state == State.READY) {
         indexer.update(draft, before, after);
       } else if (state != State.DROPPED) {
-        var _ = indexer.rewrite(draft, before, after, key -> rowsLacking(indexer, state, key));
+        var _ =
+            indexer.rewrite(draft, before, after, key -> unique.rowsLacking(indexer, stored, key));
       }
+      unique.fenceOtherVersions(indexer, stored, before, after);
     }
     for (IndexId index : stored.items().keySet()) {
       if (isUndeclared(index) && !(isDelete && search != null)) {
@@ -175,17 +171,5 @@ final class RowChanges<V> {
     } else {
       draft.put(layout.rowKey(after.id), after.bytes);
     }
-  }
-
-  /** Returns the rows that may have the value of a unique entry without having the entry. */
-  private List<Bytes> rowsLacking(Indexer<V> indexer, State state, Bytes entry) {
-    return noted
-        .computeIfAbsent(
-            indexer.index.id,
-            id -> {
-              IndexMaintenance work = MaintenanceLoop.add(indexer);
-              return (state == State.BUILDING ? work.rowSweeps : work.sweeps).read(tx);
-            })
-        .candidates(entry);
   }
 }

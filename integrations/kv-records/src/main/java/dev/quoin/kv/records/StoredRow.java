@@ -46,6 +46,18 @@ final class StoredRow<V> {
     return value;
   }
 
+  /** Returns whether the row exists, and this process cannot decode it. */
+  boolean isUndecodable() {
+    try {
+      if (bytes != null) {
+        var _ = value(null);
+      }
+      return false;
+    } catch (KvException e) {
+      return true;
+    }
+  }
+
   /**
    * Applies a function to a copy of this row, which must exist. The result keeps what the codec
    * preserves of the stored bytes.

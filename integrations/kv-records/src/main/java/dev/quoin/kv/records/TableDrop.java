@@ -58,7 +58,8 @@ record TableDrop(TableLayout<?, ?> layout) {
         List.of(
             Keys.under(layout.entries(index)),
             Keys.under(layout.notes(index)),
-            KeyRange.single(layout.progressKey(index)));
+            KeyRange.single(layout.progressKey(index)),
+            KeyRange.single(layout.fenceKey(index)));
     IndexList marked = mark(index::equals, ranges);
     if (marked == null) {
       throw KvException.notApplied(

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * ("orders/reference", 1, value)        an entry of a unique index; holds the row's key
  * ("orders/customer#notes", 1, key)     a note; see {@link Indexer}
  * ("orders/customer#build", 1)          the key at which the build continues
+ * ("orders/reference#fence", 1)         empty; see {@link UniqueCheck}
  * </pre>
  *
  * <p>In a unique index, a value with a null component has the longer form of an entry.
@@ -90,7 +91,7 @@ final class TableLayout<K, V> {
     return indexKey(index, "#notes");
   }
 
-  /** Returns the range of the entries, notes and progress of all indexes. */
+  /** Returns the range of the entries, notes, progress and fences of all indexes. */
   KeyRange indexKeys() {
     Bytes slash = context.key(name + "/");
     // The last byte of an encoded string marks its end.
@@ -99,6 +100,15 @@ final class TableLayout<K, V> {
 
   Bytes progressKey(IndexId index) {
     return indexKey(index, "#build");
+  }
+
+  Bytes fenceKey(IndexId index) {
+    return indexKey(index, "#fence");
+  }
+
+  /** Returns whether a listed index needs notes from this process, which cannot compute it. */
+  boolean isUndeclared(IndexId index, IndexList list) {
+    return !indexers.containsKey(index) && list.state(index) != IndexList.State.DROPPED;
   }
 
   private Bytes indexKey(IndexId index, String suffix) {

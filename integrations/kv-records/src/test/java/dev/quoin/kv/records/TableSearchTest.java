@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * the reads of a snapshot in a seed with routine events.
  *
  * <p>A build must end while writers go on. {@link Registrations} checks unique values and row
- * classes.
+ * classes, and {@link SharedConstraint} a constraint that outlasts the versions of its index.
  */
 class TableSearchTest {
   private static final int ROWS = 300;
@@ -49,6 +49,7 @@ class TableSearchTest {
     private final RowHistory history = new RowHistory();
     private final List<Application> applications = new ArrayList<>();
     private final Registrations registrations;
+    private final SharedConstraint constraint;
     private long ascendingKey = 2 * ROWS;
     private long numbers;
     private int droppedVersion;
@@ -58,6 +59,7 @@ class TableSearchTest {
       this.trouble = trouble;
       this.random = cluster.newRandom();
       this.registrations = new Registrations(random, this::excuse);
+      this.constraint = new SharedConstraint(random, this::excuse);
     }
 
     /**
@@ -105,6 +107,7 @@ class TableSearchTest {
           () -> record(writes -> insert(inserts, ROWS + random.nextLong(ROWS), writes)));
       application.repeat(120 * slowdown, () -> true, () -> lookUp(application.kv, orders, version));
       registrations.start(application, version, 80 * slowdown);
+      constraint.start(application, version, 150 * slowdown);
       return application;
     }
 
@@ -323,6 +326,7 @@ class TableSearchTest {
           first.insert(key, order);
         }
       }
+      constraint.fill(operator);
       Stream.generate(() -> start(1)).limit(2).forEach(applications::add);
       Testbed.Faults faults = cluster.failovers();
       if (trouble == Trouble.FAILOVERS) {
@@ -355,6 +359,7 @@ class TableSearchTest {
         Table<Long, Order> orders = table(operator, last);
         cluster.runOnThread("build", () -> orders.awaitIndexes(Duration.ofMinutes(1)));
         assertThat(orders.verify()).isEmpty();
+        cluster.runOnThread("check", () -> constraint.check(operator, last));
         history.check(
             history.tick(),
             orders.by(CUSTOMER.version(last)).all().stream().toList(),
