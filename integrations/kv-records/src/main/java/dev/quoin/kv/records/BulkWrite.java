@@ -57,6 +57,7 @@ final class BulkWrite<V> {
   private final @Nullable Transaction tx;
   private final Kind kind;
   private final Step<V> step;
+  private final EntrySearch search;
   private Iterator<StoredRow<V>> rows = Collections.emptyIterator();
   private long done;
 
@@ -74,6 +75,7 @@ final class BulkWrite<V> {
     this.tx = tx;
     this.kind = kind;
     this.step = step;
+    this.search = new EntrySearch(layout);
   }
 
   boolean isInTransaction() {
@@ -135,7 +137,7 @@ final class BulkWrite<V> {
     AtomicInteger attempts = new AtomicInteger();
     try {
       done +=
-          new RowWrite<>(layout, tx)
+          new RowWrite<>(layout, tx, search)
               .run(
                   batch.get(0).id,
                   changes -> {

@@ -116,6 +116,11 @@ final class Draft {
     writes.put(key, null);
   }
 
+  /** Returns whether this draft puts or deletes a key. */
+  boolean writes(Bytes key) {
+    return writes.containsKey(key);
+  }
+
   int writeCount() {
     return writes.size();
   }

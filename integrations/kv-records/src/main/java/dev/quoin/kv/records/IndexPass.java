@@ -11,11 +11,13 @@ import dev.quoin.kv.records.IndexList.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,7 @@ final class IndexPass<V> {
   private final TableLayout<?, V> layout;
   private final IndexId index;
   private final RecordReads reads;
+  private final EntrySearch search;
   private final List<String> problems = new ArrayList<>();
   private final NotedValues stuck = new NotedValues(null);
   private long problemCount;
@@ -76,6 +79,7 @@ final class IndexPass<V> {
     this.layout = indexer.layout;
     this.index = indexer.index.id;
     this.reads = layout.context.reads();
+    this.search = new EntrySearch(layout);
     this.nextNote = indexer.notes;
   }
 
@@ -248,13 +252,16 @@ final class IndexPass<V> {
     }
     Bytes lastId = read.getLast().id;
     List<Rewrite<V>> rewrites = new ArrayList<>();
+    Set<Bytes> unknown = new HashSet<>();
     for (StoredRow<V> row : rows) {
-      rewrites.add(new Rewrite<>(row, indexer.rewrite(draft, row, row, key -> List.of())));
+      rewrites.add(
+          new Rewrite<>(row, indexer.rewrite(draft, row, row, key -> List.of(), unknown::add)));
       if (draft.writeCount() >= MAX_WRITES) {
         lastId = row.id;
         break;
       }
     }
+    search.deleteEntries(draft, index, unknown);
     if (state == State.BUILDING) {
       draft.put(layout.progressKey(index), KeyRange.after(layout.rowKey(lastId)));
     }

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A row with a note has at most the entries that the note's value gives. Lookups read such
  *       rows directly.
  * </ul>
+ *
+ * <p>That value may be one that only a later release can decode. A method that changes entries then
+ * reports the row as <em>unknown</em>, and its caller finds them with an {@link EntrySearch}.
  */
 final class Indexer<V> {
   /** The value of a note for a row that has no entries. The empty value could be a row. */
@@ -82,6 +85,15 @@ final class Indexer<V> {
     return compute(row).keys;
   }
 
+  /** Returns whether this process can compute the entries for the value of a row or a note. */
+  boolean canCompute(Bytes id, Bytes value) {
+    return compute(noted(id, value)).failure == null;
+  }
+
+  private StoredRow<V> noted(Bytes id, @Nullable Bytes note) {
+    return layout.stored(id, NO_ROW.equals(note) ? null : note);
+  }
+
   private Computed compute(StoredRow<V> row) {
     try {
       return new Computed(entriesOf(row), null);
@@ -98,8 +110,12 @@ final class Indexer<V> {
   }
 
   /** Changes the entries of a row that has exactly those of {@code before}. */
-  void update(Draft draft, StoredRow<V> before, StoredRow<V> after) {
-    Set<Bytes> old = entriesOrNone(before);
+  void update(Draft draft, StoredRow<V> before, StoredRow<V> after, Consumer<Bytes> unknown) {
+    Computed computed = compute(before);
+    if (computed.failure != null) {
+      unknown.accept(before.id);
+    }
+    Set<Bytes> old = computed.keys;
     for (Bytes key : entriesOf(after)) {
       if (!old.remove(key)) {
         if (index.isUnique && fits(key)) {
@@ -132,7 +148,11 @@ final class Indexer<V> {
    * @return why the row keeps a note, or null if it is fully indexed
    */
   @Nullable KvException rewrite(
-      Draft draft, StoredRow<V> before, StoredRow<V> after, Function<Bytes, List<Bytes>> noted) {
+      Draft draft,
+      StoredRow<V> before,
+      StoredRow<V> after,
+      Function<Bytes, List<Bytes>> noted,
+      Consumer<Bytes> unknown) {
     Computed old = compute(before);
     Computed wanted = Objects.equals(before.bytes, after.bytes) ? old : compute(after);
     KvException problem = wanted.failure;
@@ -142,7 +162,18 @@ final class Indexer<V> {
 
     Bytes noteKey = notes.concat(after.id);
     Bytes note = draft.get(noteKey);
-    Set<Bytes> stale = entriesOrNone(layout.stored(after.id, NO_ROW.equals(note) ? null : note));
+    Computed ofNote = compute(noted(after.id, note));
+    if (note != null && !note.equals(before.bytes)) {
+      if (ofNote.failure != null) {
+        unknown.accept(after.id);
+      }
+    } else if (old.failure != null
+        && !Objects.equals(before.bytes, after.bytes)
+        // A row that is noted because the function throws has no entries.
+        && (note == null || before.isUndecodable())) {
+      unknown.accept(after.id);
+    }
+    Set<Bytes> stale = ofNote.keys;
     stale.addAll(old.keys);
     stale.removeAll(wanted.keys);
     deleteOwned(draft, stale, after.id);

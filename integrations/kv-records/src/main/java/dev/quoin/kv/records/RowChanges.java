@@ -3,8 +3,10 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.records.IndexList.State;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -19,8 +21,13 @@ final class RowChanges<V> {
   private final TableLayout<?, V> layout;
   private final Draft draft;
 
-  /** Null if deletes leave notes, as they normally do. */
-  private final @Nullable EntrySearch search;
+  private final EntrySearch search;
+
+  /** Whether a delete leaves notes, as it does unless the store has no room for them. */
+  private final boolean notesDeletes;
+
+  /** The changed rows whose earlier entries in each index this process cannot compute. */
+  private final Map<IndexId, Set<Bytes>> unknown = new HashMap<>();
 
   private final UniqueCheck<V> unique;
   private @Nullable IndexList storedList;
@@ -30,7 +37,9 @@ final class RowChanges<V> {
       TableLayout<?, V> layout,
       Draft draft,
       @Nullable Transaction tx,
-      @Nullable EntrySearch search) {
+      EntrySearch search,
+      boolean notesDeletes) {
+    this.notesDeletes = notesDeletes;
     this.search = search;
     this.layout = layout;
     this.draft = draft;
@@ -73,22 +82,24 @@ final class RowChanges<V> {
   /** Reads the rows again, and deletes those that still match. */
   int delete(List<StoredRow<V>> rows, Predicate<StoredRow<V>> stillMatches) {
     prefetch(rows);
-    Set<Bytes> deleted = new HashSet<>();
+    int deleted = 0;
     for (StoredRow<V> row : rows) {
       StoredRow<V> before = read(row.id);
       if (before.bytes != null && stillMatches.test(before)) {
         replace(before, layout.stored(row.id, null));
-        deleted.add(row.id);
+        deleted++;
       }
     }
-    if (search != null && !deleted.isEmpty()) {
-      for (IndexId index : storedList().items().keySet()) {
-        if (isUndeclared(index)) {
-          search.deleteEntries(draft, index, deleted);
-        }
-      }
-    }
-    return deleted.size();
+    return deleted;
+  }
+
+  /** Completes the draft after its last change. */
+  void finish() {
+    unknown.forEach((index, ids) -> search.deleteEntries(draft, index, ids));
+  }
+
+  private void addUnknown(IndexId index, Bytes id) {
+    unknown.computeIfAbsent(index, first -> new HashSet<>()).add(id);
   }
 
   /** Returns whether a row was deleted with a note for an index that this process lacks. */
@@ -101,10 +112,6 @@ final class RowChanges<V> {
       storedList = layout.startMaintenance(layout.read(draft));
     }
     return storedList;
-  }
-
-  private boolean isUndeclared(IndexId index) {
-    return layout.isUndeclared(index, storedList());
   }
 
   private void forEachUniqueEntry(StoredRow<V> row, Consumer<Bytes> action) {
@@ -148,18 +155,29 @@ final class RowChanges<V> {
     for (Indexer<V> indexer : layout.indexers.values()) {
       list = isDelete ? list : list.including(indexer.index);
       State state = list.state(indexer.index.id);
+      Consumer<Bytes> isUnknown = id -> addUnknown(indexer.index.id, id);
       if (state == State.READY) {
-        indexer.update(draft, before, after);
+        indexer.update(draft, before, after, isUnknown);
       } else if (state != State.DROPPED) {
         var _ =
-            indexer.rewrite(draft, before, after, key -> unique.rowsLacking(indexer, stored, key));
+            indexer.rewrite(
+                draft, before, after, key -> unique.rowsLacking(indexer, stored, key), isUnknown);
       }
       unique.fenceOtherVersions(indexer, stored, before, after);
     }
     for (IndexId index : stored.items().keySet()) {
-      if (isUndeclared(index) && !(isDelete && search != null)) {
+      if (!layout.isUndeclared(index, stored)) {
+        continue;
+      }
+      Bytes noteKey = layout.notes(index).concat(after.id);
+      if (isDelete && !notesDeletes) {
+        addUnknown(index, after.id);
+        if (draft.get(noteKey) != null) {
+          draft.delete(noteKey);
+        }
+      } else {
         hasNotedDelete |= isDelete;
-        Indexer.note(draft, layout.notes(index).concat(after.id), before, after);
+        Indexer.note(draft, noteKey, before, after);
         list = stored.state(index) == State.READY ? list.with(index, State.NOTED) : list;
       }
     }

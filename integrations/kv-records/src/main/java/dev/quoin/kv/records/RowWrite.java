@@ -15,9 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class RowWrite<V> {
   private final TableLayout<?, V> layout;
   private final @Nullable Transaction tx;
+  private final EntrySearch search;
   private @Nullable RowChanges<V> last;
 
   RowWrite(TableLayout<?, V> layout, @Nullable Transaction tx) {
+    this(layout, tx, new EntrySearch(layout));
+  }
+
+  /** Creates one of several writes that share a search. */
+  RowWrite(TableLayout<?, V> layout, @Nullable Transaction tx, EntrySearch search) {
+    this.search = search;
     this.layout = layout;
     this.tx = tx;
   }
@@ -25,24 +32,25 @@ final class RowWrite<V> {
   /** Applies a change, which may run several times. A failure names the row {@code id}. */
   <T> T run(Bytes id, Function<RowChanges<V>, T> change) {
     try {
-      return run(id, change, null);
+      return run(id, change, true);
     } catch (KvException e) {
       if (!StoreContext.isFull(e) || last == null || !last.hasNotedDelete()) {
         throw e;
       }
-      return run(id, change, new EntrySearch(layout));
+      return run(id, change, false);
     }
   }
 
-  private <T> T run(Bytes id, Function<RowChanges<V>, T> change, @Nullable EntrySearch search) {
+  private <T> T run(Bytes id, Function<RowChanges<V>, T> change, boolean notesDeletes) {
     StoreContext context = layout.context;
     return context.write(
         tx,
         () -> layout.describe(null, id),
         draft -> {
-          RowChanges<V> changes = new RowChanges<>(layout, draft, tx, search);
+          RowChanges<V> changes = new RowChanges<>(layout, draft, tx, search, notesDeletes);
           last = changes;
           T result = change.apply(changes);
+          changes.finish();
           if (tx != null && !context.isEmbedded()) {
             context.shared().lists.allowPrefetch(context.keyspace().name(), layout.listKey);
           }

@@ -132,12 +132,10 @@ public final class Selection<K, V> {
 
   /**
    * Returns the number of selected rows. It counts keys or index entries without reading rows,
-   * unless the index is incomplete or a row could have several entries here. It therefore includes
-   * stale entries, which {@link #stream} skips and {@link Table#verify} reports.
+   * unless the index is incomplete or a row could have several entries here.
    *
-   * <p>Stale entries remain if a process that declares the index deletes or replaces a row that it
-   * cannot decode. Counting takes one or two requests, except in a transaction, where it scans all
-   * of those keys.
+   * <p>Counting takes one or two requests, except in a transaction, where it scans all of those
+   * keys.
    */
   public long count() {
     return finder.count(window.range()).orElseGet(() -> hits().count());

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * function throws. It has then written nothing, so a transaction may catch the failure and
  * continue.
  *
+ * <p>To replace or delete a row that it cannot decode, a write scans each index for the row's
+ * entries. A call for many rows shares those scans, and so is much faster than a loop.
+ *
  * @param <K> the type of keys
  * @param <V> the type of rows
  */

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
  * the reads of a snapshot in a seed with routine events.
  *
  * <p>A build must end while writers go on. {@link Registrations} checks unique values and row
- * classes, and {@link SharedConstraint} a constraint that outlasts the versions of its index.
+ * classes, {@link Tickets} rows that a version cannot decode, and {@link SharedConstraint} a
+ * constraint that outlasts the versions of its index.
  */
 class TableSearchTest {
   private static final int ROWS = 300;
@@ -50,6 +51,7 @@ class TableSearchTest {
     private final List<Application> applications = new ArrayList<>();
     private final Registrations registrations;
     private final SharedConstraint constraint;
+    private final Tickets tickets;
     private long ascendingKey = 2 * ROWS;
     private long numbers;
     private int droppedVersion;
@@ -60,6 +62,7 @@ class TableSearchTest {
       this.random = cluster.newRandom();
       this.registrations = new Registrations(random, this::excuse);
       this.constraint = new SharedConstraint(random, this::excuse);
+      this.tickets = new Tickets(random, this::excuse);
     }
 
     /**
@@ -108,6 +111,7 @@ class TableSearchTest {
       application.repeat(120 * slowdown, () -> true, () -> lookUp(application.kv, orders, version));
       registrations.start(application, version, 80 * slowdown);
       constraint.start(application, version, 150 * slowdown);
+      tickets.start(application, version, 100 * slowdown);
       return application;
     }
 
@@ -360,6 +364,7 @@ class TableSearchTest {
         cluster.runOnThread("build", () -> orders.awaitIndexes(Duration.ofMinutes(1)));
         assertThat(orders.verify()).isEmpty();
         cluster.runOnThread("check", () -> constraint.check(operator, last));
+        cluster.runOnThread("check", () -> tickets.check(operator, last));
         history.check(
             history.tick(),
             orders.by(CUSTOMER.version(last)).all().stream().toList(),

@@ -220,7 +220,7 @@ class TableTest {
   }
 
   @Test
-  void undecodableRowIsNamedAndItsStaleEntriesNeitherMatchNorBlock(@TestKv Kv kv) {
+  void undecodableRowIsNamedAndItsEntriesGoWhenItIsReplaced(@TestKv Kv kv) {
     Table<Long, Order> orders = orders(kv);
     orders.put(1L, Order.of("ann", "a"));
     kv.keyspace("shop").put(orders.layout.rowKey(orders.layout.id(1L)), utf8("junk"));
@@ -234,7 +234,7 @@ class TableTest {
     orders.put(1L, Order.of("bob", "b"));
     orders.insert(2L, Order.of("ann", "a"));
     assertThat(keys(orders.by(CUSTOMER).equalTo("ann"))).containsExactly(2L);
-    assertThat(orders.verify()).singleElement().asString().contains("index customer", "key 1");
+    assertThat(orders.verify()).isEmpty();
 
     kv.keyspace("shop").deleteRange(Keys.under(orders.layout.entries(CUSTOMER.id)));
     assertThat(orders.verify()).hasSize(2).allMatch(problem -> problem.contains("missing"));
@@ -420,15 +420,13 @@ class TableTest {
   }
 
   @Test
-  void countIncludesTheEntryOfARowThatWasDeletedWithoutBeingDecoded(@TestKv Kv kv) {
+  void verifyNamesTheEntryOfARowThatWasDeletedBehindTheTable(@TestKv Kv kv) {
     Table<Long, Order> orders =
         RecordStore.of(kv, "shop").table("orders", Long.class, Order.CODEC, CUSTOMER);
     orders.insertAll(Map.of(1L, Order.of("ann", "a"), 2L, Order.of("ann", "b")));
-    kv.keyspace("shop").put(orders.layout.rowKey(orders.layout.id(1L)), utf8("undecodable"));
 
-    orders.delete(1L);
+    kv.keyspace("shop").delete(orders.layout.rowKey(orders.layout.id(1L)));
 
-    assertThat(orders.by(CUSTOMER).equalTo("ann").count()).isEqualTo(2);
     assertThat(keys(orders.by(CUSTOMER).equalTo("ann"))).containsExactly(2L);
     assertThat(orders.verify()).singleElement().asString().contains("key 1");
   }
