@@ -17,6 +17,9 @@ class ClusterMetricsTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
   /** Returns a cluster that supports only the queries of these gauges. */
+  /** A gauge refers to its object weakly, so the test must hold it. */
+  private final Cluster cluster = cluster();
+
   private static Cluster cluster() {
     Map<String, Object> answers =
         Map.of(
@@ -50,7 +53,7 @@ class ClusterMetricsTest {
 
   @Test
   void clusterGaugesReportReplicaCountsReplicationLagAndRaftLogSize() {
-    new ClusterMetrics(registry).watch(cluster());
+    new ClusterMetrics(registry).watch(cluster);
     assertThat(gauge("replicas")).isEqualTo(2);
     assertThat(gauge("leaders")).isEqualTo(2);
     assertThat(gauge("commit.lag")).isEqualTo(1);
@@ -76,7 +79,7 @@ class ClusterMetricsTest {
 
   @Test
   void clusterGaugesReportTheReplicationStatusOfEventuallyConsistentPools() {
-    new ClusterMetrics(registry).watch(cluster());
+    new ClusterMetrics(registry).watch(cluster);
     assertThat(List.of("coordinated", "behind", "suspects", "comparison.age.seconds"))
         .map(name -> registry.get("quoin.eventual." + name).gauge().value())
         .containsExactly(3.0, 4.0, 1.0, 7.0);
