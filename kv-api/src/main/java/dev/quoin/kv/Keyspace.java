@@ -38,7 +38,10 @@ public interface Keyspace {
   /** Returns the name of this keyspace. */
   String name();
 
-  /** Returns the time limit for each call, including any retries. */
+  /**
+   * Returns the time limit for each call, including any retries. In an embedded store, it does not
+   * limit a write's wait for the disk.
+   */
   Duration timeout();
 
   /**

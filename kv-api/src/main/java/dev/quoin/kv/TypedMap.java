@@ -1,6 +1,8 @@
 package dev.quoin.kv;
 
 import dev.quoin.kv.api.internal.BulkWrites;
+import dev.quoin.kv.api.internal.DurableReads;
+import dev.quoin.kv.api.internal.DurableReads.Ends;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -11,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.concurrent.ConcurrentMap;
@@ -26,13 +29,16 @@ import org.jspecify.annotations.Nullable;
 final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private static final int BATCH_ENTRIES = 256;
   private static final int BATCH_BYTES = 1 << 20;
+  private static final Bytes ANY_KEY = Bytes.utf8("k");
 
   private final TypedKeyspace<K, V> keyspace;
   private final Expiry expiry;
+  private final @Nullable DurableReads<Bytes, dev.quoin.kv.Entry> durable;
 
   TypedMap(TypedKeyspace<K, V> keyspace, Expiry expiry) {
     this.keyspace = keyspace;
     this.expiry = expiry;
+    this.durable = DurableReads.of(keyspace.keyspace());
   }
 
   /** The value of an entry before and after an update; null means absent. */
@@ -61,22 +67,49 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   /**
    * If the current value satisfies {@code when}, replaces it with the result of {@code next}.
-   * Retries if the entry is written concurrently.
+   * Retries if the entry is written concurrently. What it returns is durable, also if it has
+   * written nothing.
+   *
+   * @param ends a state of the key in which nothing is written, if there is one
    */
   private Change<V> change(
-      K key, Predicate<@Nullable V> when, Function<@Nullable V, @Nullable V> next) {
+      K key,
+      @Nullable Ends ends,
+      Predicate<@Nullable V> when,
+      Function<@Nullable V, @Nullable V> next) {
     Conflicts conflicts = new Conflicts();
     while (true) {
-      TypedEntry<K, V> found = keyspace.get(key).orElse(null);
+      TypedEntry<K, V> found = read(key, ends);
       V before = found == null ? null : found.value();
-      if (!when.test(before)) {
+      if (ends != null && ends.with(found != null)) {
         return new Change<>(before, before);
       }
-      V after = next.apply(before);
-      if (replace(key, found, after)) {
+      boolean applies = when.test(before);
+      V after = applies ? next.apply(before) : before;
+      if (!applies || (found == null && after == null)) {
+        if (durable != null) {
+          durable.awaitDurable(List.of(keyspace.encodeKey(key)));
+        }
+        return new Change<>(before, before);
+      } else if (tryWrite(key, found, after)) {
         return new Change<>(before, after);
       }
       conflicts.record();
+    }
+  }
+
+  private @Nullable TypedEntry<K, V> read(K key, @Nullable Ends ends) {
+    Optional<TypedEntry<K, V>> found =
+        durable == null || ends == null
+            ? keyspace.get(key)
+            : durable.getToWrite(keyspace.encodeKey(key), ends).map(keyspace::decode);
+    return found.orElse(null);
+  }
+
+  /** Ends a bulk call whose last reads may have led to no write. */
+  private void awaitDurableScans() {
+    if (durable != null) {
+      durable.awaitDurableScans(ANY_KEY);
     }
   }
 
@@ -85,8 +118,8 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
    * store to do both at once, because a key that others keep incrementing may defeat every retry.
    */
   private @Nullable V swap(K key, @Nullable V value) {
-    TypedEntry<K, V> found = keyspace.get(key).orElse(null);
-    if (replace(key, found, value)) {
+    TypedEntry<K, V> found = read(key, value == null ? Ends.IF_ABSENT : null);
+    if (tryWrite(key, found, value)) {
       return found == null ? null : found.value();
     }
     try {
@@ -95,12 +128,12 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       if (e.code() != ErrorCode.TOO_LARGE && !e.isUnsupportedOperation()) {
         throw e;
       }
-      return change(key, before -> true, before -> value).before();
+      return change(key, null, before -> true, before -> value).before();
     }
   }
 
   /** Writes the value, or deletes on null. Returns false if {@code found} is out of date. */
-  private boolean replace(K key, @Nullable TypedEntry<K, V> found, @Nullable V value) {
+  private boolean tryWrite(K key, @Nullable TypedEntry<K, V> found, @Nullable V value) {
     if (value == null) {
       return found == null || removeUnchanged(found);
     }
@@ -204,7 +237,9 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         pending.clear();
       }
     }
-    if (!pending.isEmpty()) {
+    if (pending.isEmpty()) {
+      awaitDurableScans();
+    } else {
       deleteTogether(pending);
     }
     return isChanged;
@@ -238,7 +273,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
     Objects.requireNonNull(value, "value");
-    return change(key, Objects::isNull, before -> value).before();
+    return change(key, Ends.IF_PRESENT, before -> true, before -> value).before();
   }
 
   @Override
@@ -248,19 +283,20 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   @Override
   public boolean remove(Object key, Object value) {
-    return value.equals(change(cast(key), value::equals, before -> null).before());
+    return value.equals(change(cast(key), Ends.IF_ABSENT, value::equals, before -> null).before());
   }
 
   @Override
   public @Nullable V replace(K key, V value) {
     Objects.requireNonNull(value, "value");
-    return change(key, Objects::nonNull, before -> value).before();
+    return change(key, Ends.IF_ABSENT, before -> true, before -> value).before();
   }
 
   @Override
   public boolean replace(K key, V oldValue, V newValue) {
     Objects.requireNonNull(newValue, "newValue");
-    return oldValue.equals(change(key, oldValue::equals, before -> newValue).before());
+    return oldValue.equals(
+        change(key, Ends.IF_ABSENT, oldValue::equals, before -> newValue).before());
   }
 
   @Override
@@ -287,6 +323,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
           for (Iterator<T> each = items.iterator(); each.hasNext(); ) {
             isChanged |= change.test(map, each.next());
           }
+          map.awaitDurableScans();
           return isChanged;
         });
   }
@@ -301,21 +338,31 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   @Override
   public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> function) {
     Objects.requireNonNull(function, "function");
-    return change(key, Objects::isNull, before -> function.apply(key)).after();
+    // A hit is a cache's read, and so does not wait for the disk.
+    Conflicts conflicts = new Conflicts();
+    while (true) {
+      V found = get(key);
+      V value = found == null ? function.apply(key) : found;
+      if (found != null || value == null || tryWrite(key, null, value)) {
+        return value;
+      }
+      conflicts.record();
+    }
   }
 
   @Override
   public @Nullable V computeIfPresent(
       K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
     Objects.requireNonNull(function, "function");
-    return change(key, Objects::nonNull, before -> function.apply(key, before)).after();
+    return change(key, Ends.IF_ABSENT, before -> true, before -> function.apply(key, before))
+        .after();
   }
 
   @Override
   public @Nullable V compute(
       K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
     Objects.requireNonNull(function, "function");
-    return change(key, before -> true, before -> function.apply(key, before)).after();
+    return change(key, null, before -> true, before -> function.apply(key, before)).after();
   }
 
   @Override
@@ -324,7 +371,10 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     Objects.requireNonNull(function, "function");
     Objects.requireNonNull(value, "value");
     return change(
-            key, before -> true, before -> before == null ? value : function.apply(before, value))
+            key,
+            null,
+            before -> true,
+            before -> before == null ? value : function.apply(before, value))
         .after();
   }
 

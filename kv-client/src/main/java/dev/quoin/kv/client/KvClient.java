@@ -20,6 +20,7 @@ import dev.quoin.kv.client.keyspace.ClientTransactions;
 import dev.quoin.kv.client.keyspace.ClientWatches;
 import dev.quoin.kv.client.pool.Breakers;
 import dev.quoin.kv.client.pool.Nodes;
+import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.internal.call.KeyspaceChanges;
 import dev.quoin.kv.internal.call.SnapshotView;
@@ -42,7 +43,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +111,7 @@ public final class KvClient implements Kv, BackupSource {
       Bulkhead bulkhead,
       Nodes nodes,
       Breakers breakers,
-      BooleanSupplier isCluster,
+      ShardMaps maps,
       ClientListener listener) {
     this.calls = calls;
     this.firstUse = firstUse;
@@ -127,7 +127,7 @@ public final class KvClient implements Kv, BackupSource {
     this.accepted = calls.accepted();
     this.listener = listener;
     this.ownsTransport = builder.ownsTransport;
-    this.blocking = new ClientTransactions(calls, this::keyspace, scheduler, isCluster);
+    this.blocking = new ClientTransactions(calls, this::keyspace, scheduler, maps);
     this.transactions = new TransactionRunner(blocking, platform, timeout);
   }
 
@@ -143,6 +143,7 @@ public final class KvClient implements Kv, BackupSource {
     return new ClientKeyspace(
         new ClientAsyncKeyspace(calls, name, timeout),
         new ClientAsyncKeyspace(calls.async(), name, timeout),
+        blocking.maps(),
         platform);
   }
 

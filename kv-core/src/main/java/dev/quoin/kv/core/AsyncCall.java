@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
   /** The approximate size of an exception with its stack trace. */
   private static final int FAILURE_BYTES = 1 << 10;
+
+  /** The completion of the future with a result, and the heap that this result holds. */
+  record Done(Runnable completion, long resultBytes) {}
 
   final EmbeddedStore store;
   final Deadline deadline;
@@ -64,35 +69,36 @@ abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
     return future;
   }
 
+  /** Executes the operation, blocking, and passes on its result. */
+  final void runBlocking(Consumer<Done> next) {
+    Done done;
+    try {
+      done = execute(UnaryOperator.identity());
+    } catch (RuntimeException | Error e) {
+      fail(e);
+      return;
+    }
+    next.accept(done);
+  }
+
   /** The first step on the store's executor, which leads to {@link #run}. */
   abstract void begin();
 
-  /** Takes the result of the operation, and ends the call now or later. */
-  abstract void succeeded(Runnable completion, long resultBytes);
-
-  /** Takes the failure of the operation, and ends the call now or later. */
-  void refused(Throwable failure) {
-    fail(failure);
-  }
+  /** Executes the operation on the store's executor, and ends the call now or later. */
+  abstract void run();
 
   /** Queues the completion of the future, and gives up any room that the call has reserved. */
   abstract void queue(Runnable completion, long resultBytes);
 
-  final void run() {
+  /** Applies the operation, unless the call has timed out or was cancelled in the queue. */
+  final Done execute(UnaryOperator<EmbeddedKeyspace> view) {
     if (future.isDone()) {
-      end(() -> {}, 0);
-      return;
+      return new Done(() -> {}, 0);
     }
-    T result;
-    try {
-      deadline.check(Outcome.NOT_APPLIED);
-      Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
-      result = operation.apply(keyspace.withTimeout(remaining));
-    } catch (RuntimeException | Error e) {
-      refused(e);
-      return;
-    }
-    succeeded(() -> future.complete(result), heapBytes(result));
+    deadline.check(Outcome.NOT_APPLIED);
+    Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
+    T result = operation.apply(view.apply(keyspace.withTimeout(remaining)));
+    return new Done(() -> future.complete(result), heapBytes(result));
   }
 
   /** Runs the operation on the store's executor, after a wait for room. */

@@ -24,7 +24,11 @@ final class AsyncRead<T> extends AsyncCall<T> {
   }
 
   @Override
-  void succeeded(Runnable completion, long resultBytes) {
+  void run() {
+    runBlocking(done -> succeeded(done.completion(), done.resultBytes()));
+  }
+
+  private void succeeded(Runnable completion, long resultBytes) {
     if (resultBytes <= LargeResults.MAX_SMALL_BYTES || room != null) {
       end(completion, resultBytes);
       return;

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An asynchronous write, which runs at most once. If it returns values, it first reserves room. */
-final class AsyncWrite<T> extends AsyncCall<T> {
+final class AsyncWrite<T> extends AsyncCall<T> implements SyncGroup.Answer<AsyncCall.Done> {
   private final WriteResults.@Nullable WriteRoom room;
 
   /** Whether it waits for the disk without a thread, so that a burst of calls shares few syncs. */
@@ -23,14 +23,8 @@ final class AsyncWrite<T> extends AsyncCall<T> {
       boolean returnsValues,
       boolean defersSync,
       Function<EmbeddedKeyspace, T> operation) {
-    StoreMeters.UnsyncedCall call = defersSync ? store.meters.beginUnsynced() : null;
-    super(
-        store,
-        keyspace,
-        bytes,
-        values,
-        defersSync ? view -> operation.apply(view.syncedByCaller(call)) : operation);
-    this.metered = call;
+    super(store, keyspace, bytes, values, operation);
+    this.metered = defersSync ? store.meters.beginUnsynced() : null;
     this.defersSync = defersSync;
     this.room = returnsValues ? store.accepted.writeResults().newRoom() : null;
   }
@@ -50,42 +44,24 @@ final class AsyncWrite<T> extends AsyncCall<T> {
   }
 
   @Override
-  void succeeded(Runnable completion, long resultBytes) {
-    if (!defersSync) {
-      end(completion, resultBytes);
-      return;
+  void run() {
+    if (defersSync) {
+      SyncGroup.submit(store, group -> execute(view -> view.in(group, metered)), this);
+    } else {
+      runBlocking(this::succeeded);
     }
-    long ticket = store.syncs.last();
-    store.asyncSyncs.add(() -> {
-      try {
-        store.syncs.await(ticket);
-      } catch (RuntimeException | Error e) {
-        record(e);
-        fail(e);
-        return;
-      }
-      record(null);
-      end(completion, resultBytes);
-    });
   }
 
-  /** A refusal, such as a failed condition, may depend on a write that is not durable yet. */
   @Override
-  void refused(Throwable failure) {
-    if (!defersSync) {
-      fail(failure);
-      return;
-    }
-    long ticket = store.syncs.last();
-    store.asyncSyncs.add(() -> {
-      try {
-        store.syncs.await(ticket);
-      } catch (RuntimeException | Error e) {
-        failure.addSuppressed(e);
-      }
-      record(failure);
-      fail(failure);
-    });
+  public void succeeded(Done done) {
+    record(null);
+    end(done.completion(), done.resultBytes());
+  }
+
+  @Override
+  public void failed(Throwable failure) {
+    record(failure);
+    fail(failure);
   }
 
   private void record(@Nullable Throwable failure) {

@@ -39,24 +39,9 @@ final class Commit {
   /** The session record of an operation that puts no entry. */
   private record Deferrable(Receipt receipt, Result result) {}
 
-  /** Who waits until a commit is as durable as the store's options demand. */
-  enum Wait {
-    /** The commit does, before it returns. */
-    HERE,
-    /** Its caller does, with a {@link SharedSync}, once for several commits. */
-    IN_CALLER,
-    /** Nobody does, because this is upkeep, whose loss is harmless. */
-    NEVER;
-
-    /** No sync follows upkeep, so watches cannot wait for one. */
-    private long ticketForWatches(long ticket) {
-      return this == NEVER ? PendingSyncs.NONE : ticket;
-    }
-  }
-
   private final EmbeddedStore store;
   private final BitSet stripes;
-  private final Wait wait;
+  private final @Nullable SyncGroup group;
   private final StagedChanges changes;
   private final LockedView view;
 
@@ -74,10 +59,11 @@ final class Commit {
   /** The last write on which the outcome depends: this one, or else an earlier one of its keys. */
   private long ticket = PendingSyncs.NONE;
 
-  private Commit(EmbeddedStore store, BitSet stripes, Wait wait, Deadline deadline) {
+  private Commit(
+      EmbeddedStore store, BitSet stripes, @Nullable SyncGroup group, Deadline deadline) {
     this.store = store;
     this.stripes = stripes;
-    this.wait = wait;
+    this.group = group;
     this.changes = new StagedChanges(store);
     this.view = new LockedView(store, changes, stripes, deadline);
   }
@@ -85,35 +71,40 @@ final class Commit {
   /**
    * Commits what {@code work} stages while the stripes are locked, and returns its result.
    *
+   * @param group waits for the disk instead of this method; null for a commit by itself
    * @param work runs again, on a new commit, if it has read a lease whose stripe was not locked
    */
   static <T> T run(
-      EmbeddedStore store, BitSet stripes, Wait wait, Deadline deadline, Function<Commit, T> work) {
+      EmbeddedStore store,
+      BitSet stripes,
+      @Nullable SyncGroup group,
+      Deadline deadline,
+      Function<Commit, T> work) {
+    Durability durability = store.syncs.begin(group);
     BitSet held = stripes;
     while (true) {
-      Commit commit = new Commit(store, held, wait, deadline);
+      Commit commit = new Commit(store, held, group, deadline);
       T result;
       try {
-        result = commit.runLocked(deadline, work);
+        result = commit.runLocked(durability, deadline, work);
       } catch (RuntimeException | Error e) {
         // A refusal, such as that of an increment, may also depend on what the commit has read.
-        store.syncs.awaitBefore(e, wait == Wait.HERE ? commit.ticket : PendingSyncs.NONE);
+        store.syncs.end(group, commit.ticket, commit.changes.mayBeInEngine(), e);
         throw e;
       }
       held = commit.view.neededStripes();
       if (held == null) {
-        commit.awaitSync();
+        store.syncs.end(group, commit.ticket, commit.changes.mayBeInEngine(), null);
         return result;
       }
     }
   }
 
-  private <T> T runLocked(Deadline deadline, Function<Commit, T> work) {
+  private <T> T runLocked(Durability durability, Deadline deadline, Function<Commit, T> work) {
     store.locks.lock(stripes, deadline);
     try {
       T result = work.apply(this);
       if (view.neededStripes() == null) {
-        Durability durability = store.syncs.engineDurability(wait);
         write(durability);
         isDurable = durability == Durability.SYNC && changes.mayBeInEngine();
       }
@@ -127,11 +118,11 @@ final class Commit {
     }
   }
 
-  private void awaitSync() {
-    if (wait == Wait.HERE && changes.mayBeInEngine()) {
-      store.syncs.await(ticket);
-    } else if (wait == Wait.HERE) {
-      store.syncs.awaitOthers(ticket);
+  /** Commits nothing, and so waits only for the earlier writes to some stripes. */
+  static void awaitEarlier(
+      EmbeddedStore store, BitSet stripes, @Nullable SyncGroup group, Deadline deadline) {
+    if (store.durability == Durability.SYNC) {
+      var _ = run(store, stripes, group, deadline, commit -> true);
     }
   }
 
@@ -142,7 +133,7 @@ final class Commit {
         run(
             store,
             stripes,
-            Wait.NEVER,
+            store.cleanup,
             deadline,
             commit -> {
               work.accept(commit.view);
@@ -155,9 +146,14 @@ final class Commit {
    * the key's lock. The most frequent write reads nothing, and so needs neither a view nor a batch.
    */
   static Version put(
-      EmbeddedStore store, KeyspaceTable keyspace, Bytes key, Bytes value, Wait wait, long nanos) {
+      EmbeddedStore store,
+      KeyspaceTable keyspace,
+      Bytes key,
+      Bytes value,
+      @Nullable SyncGroup group,
+      long nanos) {
     int stripe = StripedLocks.stripe(keyspace.route().number(), key);
-    Durability durability = store.syncs.engineDurability(wait);
+    Durability durability = store.syncs.begin(group);
     WriteFeed.Write feedWrite = null;
     Throwable failure = null;
     long ticket = PendingSyncs.NONE;
@@ -186,20 +182,19 @@ final class Commit {
           ticket = store.syncs.add(stripe);
         }
         if (feedWrite != null) {
-          feedWrite.end(failure == null, wait.ticketForWatches(ticket));
+          feedWrite.end(failure == null, ticketForWatches(group, ticket));
         }
         store.evictions.written(keyspace, 1, (long) key.length() + value.length());
       } finally {
         lock.unlock();
       }
-      if (wait == Wait.HERE) {
-        if (failure == null) {
-          store.syncs.await(ticket);
-        } else {
-          store.syncs.awaitBefore(failure, ticket);
-        }
-      }
+      store.syncs.end(group, ticket, true, failure);
     }
+  }
+
+  /** No sync follows cleanup, so watches cannot wait for one. */
+  private static long ticketForWatches(@Nullable SyncGroup group, long ticket) {
+    return group != null && group.isCleanup() ? PendingSyncs.NONE : ticket;
   }
 
   LockedView view() {
@@ -318,7 +313,7 @@ final class Commit {
       if (!isDurable) {
         ticket = changes.mayBeInEngine() ? store.syncs.add(stripes) : store.syncs.lastOf(stripes);
       }
-      changes.end(wait.ticketForWatches(ticket));
+      changes.end(ticketForWatches(group, ticket));
     } finally {
       view.end();
     }

@@ -19,6 +19,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.api.internal.BulkWrites;
+import dev.quoin.kv.api.internal.DurableReads;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ScannedExpiries;
 import dev.quoin.kv.internal.call.BackgroundCalls;
@@ -59,7 +60,8 @@ final class EmbeddedKeyspace
         ExpiryReads,
         BackgroundCalls,
         Upkeep,
-        BulkWrites<Keyspace> {
+        BulkWrites<Keyspace>,
+        DurableReads<Bytes, Entry> {
   private final EmbeddedStore store;
   private final String name;
   private final Duration timeout;
@@ -67,22 +69,21 @@ final class EmbeddedKeyspace
   private final KeyspaceReads reads;
   private final KeyspaceWrites writes;
 
-  /** Null unless this is the view of a bulk call. */
-  private final @Nullable DeferredSync bulk;
+  /** Null if each write waits for the disk by itself. */
+  private final @Nullable SyncGroup group;
 
   /** Null unless this is the view of one asynchronous write, which is recorded after its sync. */
   private final StoreMeters.@Nullable UnsyncedCall metered;
 
   EmbeddedKeyspace(EmbeddedStore store, String name, Duration timeout) {
-    this(store, name, timeout, Commit.Wait.HERE, null, null);
+    this(store, name, timeout, null, null);
   }
 
   private EmbeddedKeyspace(
       EmbeddedStore store,
       String name,
       Duration timeout,
-      Commit.Wait wait,
-      @Nullable DeferredSync bulk,
+      @Nullable SyncGroup group,
       StoreMeters.@Nullable UnsyncedCall metered) {
     Arguments.checkTimeout(timeout);
     this.store = store;
@@ -90,8 +91,8 @@ final class EmbeddedKeyspace
     this.timeout = timeout;
     this.timeoutNanos = Arguments.nanos(timeout);
     this.reads = new KeyspaceReads(store, name);
-    this.writes = new KeyspaceWrites(store, name, wait);
-    this.bulk = bulk;
+    this.writes = new KeyspaceWrites(store, name);
+    this.group = group;
     this.metered = metered;
   }
 
@@ -126,20 +127,36 @@ final class EmbeddedKeyspace
     return new EmbeddedKeyspace(store, name, other);
   }
 
-  /** Returns a view whose writes return before they are durable, because its caller syncs. */
-  EmbeddedKeyspace syncedByCaller(StoreMeters.@Nullable UnsyncedCall call) {
-    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, null, call);
+  /** Returns a view whose writes leave the wait for the disk to a group. */
+  EmbeddedKeyspace in(SyncGroup other, StoreMeters.@Nullable UnsyncedCall call) {
+    return new EmbeddedKeyspace(store, name, timeout, other, call);
   }
 
   @Override
   public <T> T inBulk(Function<Keyspace, T> call) {
-    if (!store.syncs.canDefer()) {
-      return call.apply(this);
-    }
-    try (DeferredSync sync = new DeferredSync(store)) {
-      return call.apply(
-          new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, sync, null));
-    }
+    return store.syncs.canDefer()
+        ? SyncGroup.runBulk(store, bulk -> call.apply(in(bulk, null)))
+        : call.apply(this);
+  }
+
+  @Override
+  public Optional<Entry> get(Bytes key) {
+    return get(key, ReadOptions.DEFAULT);
+  }
+
+  @Override
+  public Map<Bytes, Entry> getAll(Collection<Bytes> keys) {
+    return getAll(keys, ReadOptions.DEFAULT);
+  }
+
+  @Override
+  public void awaitDurable(Collection<Bytes> keys) {
+    writes.awaitEarlier(keys, group, timeoutNanos);
+  }
+
+  @Override
+  public void awaitDurableScans(Bytes anyKey) {
+    Commit.awaitEarlier(store, store.locks.all(), group, deadline());
   }
 
   @Override
@@ -149,12 +166,12 @@ final class EmbeddedKeyspace
 
   @Override
   public Keyspace unsynced() {
-    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.NEVER, null, null);
+    return in(store.cleanup, null);
   }
 
   @Override
   public Lease unsyncedLease(Kv kv, Duration time) {
-    return Leases.begin(kv, new EmbeddedTransactions(store, Commit.Wait.NEVER), platform(), time);
+    return Leases.begin(kv, new EmbeddedTransactions(store, store.cleanup), platform(), time);
   }
 
   @Override
@@ -188,11 +205,12 @@ final class EmbeddedKeyspace
 
   @Override
   public Version put(Bytes key, Bytes value, PutOptions options) {
-    if (PutOptions.ALWAYS.equals(options) && bulk == null && metered == null) {
+    if (PutOptions.ALWAYS.equals(options) && metered == null) {
       EscapedWrites.checkWrite(name);
       long began = store.meters.begin();
       try {
-        return store.meters.end(RequestType.PUT, began, writes.put(key, value, timeoutNanos));
+        return store.meters.end(
+            RequestType.PUT, began, writes.put(key, value, group, timeoutNanos));
       } catch (KvException e) {
         throw store.meters.fail(RequestType.PUT, began, e);
       }
@@ -229,8 +247,7 @@ final class EmbeddedKeyspace
 
   @Override
   public Response.Transacted transact(Request.Transact request) {
-    EscapedWrites.checkWrite(name);
-    return new EmbeddedTransactions(store).commit(request, timeoutNanos);
+    return (Response.Transacted) execute(request).toResponse(request);
   }
 
   @Override
@@ -245,7 +262,7 @@ final class EmbeddedKeyspace
   @Override
   public long deleteRange(KeyRange range) {
     EscapedWrites.checkWrite(name);
-    return timed(RequestType.DELETE_RANGE, () -> writes.deleteRange(range, deadline()));
+    return timed(RequestType.DELETE_RANGE, () -> writes.deleteRange(range, group, deadline()));
   }
 
   @Override
@@ -300,18 +317,20 @@ final class EmbeddedKeyspace
     EscapedWrites.checkWrite(name);
     RequestType verb = RequestType.of(write);
     if (metered != null) {
-      return metered.execute(verb, () -> writes.execute(write, null, deadline()));
+      return metered.execute(verb, () -> commit(write));
     }
     long began = store.meters.begin();
     try {
-      return store.meters.written(verb, began, writes.execute(write, null, deadline()));
+      return store.meters.written(verb, began, commit(write));
     } catch (KvException e) {
       throw store.meters.fail(verb, began, e);
-    } finally {
-      if (bulk != null) {
-        bulk.add(write);
-      }
     }
+  }
+
+  private Result commit(Request write) {
+    return write instanceof Request.Transact transaction
+        ? new EmbeddedTransactions(store, group).execute(transaction, null, deadline())
+        : writes.execute(write, null, group, deadline());
   }
 
   /** Runs a call and records it. The most frequent calls do that themselves, without a lambda. */

@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,11 @@ final class EmbeddedStore {
   final RevisionSource revisions;
   final StripedLocks locks;
   final PendingSyncs syncs;
-  final SyncQueue asyncSyncs;
+  final SyncGroup cleanup = SyncGroup.forCleanup(this);
+
+  /** Runs the writes that must wait for room in the feed, but not on their caller's thread. */
+  final Executor delayedWrites;
+
   final ExpiryOrder expiryOrder;
   final Expiries expiries;
   final Evictions evictions;
@@ -82,8 +87,8 @@ final class EmbeddedStore {
     this.directory =
         new KeyspaceDirectory(this.engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(this.engine, meta, options.platform());
-    this.syncs = new PendingSyncs(this);
-    this.asyncSyncs = new SyncQueue(options.platform().scheduler());
+    this.syncs = new PendingSyncs(this, options.platform().scheduler());
+    this.delayedWrites = new BoundedExecutor(options.platform().scheduler()::executeBlocking, 1);
     this.feed = new WriteFeed(options.platform(), locks, revisions, syncs);
     this.expiryOrder = new ExpiryOrder(locks, revisions.time());
     this.expiries = new Expiries(this);

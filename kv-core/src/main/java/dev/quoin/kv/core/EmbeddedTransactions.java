@@ -16,11 +16,12 @@ import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
-import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +41,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class EmbeddedTransactions implements TransactionalStore {
   private final EmbeddedStore store;
-  private final Commit.Wait commitWait;
+  private final @Nullable SyncGroup group;
 
   EmbeddedTransactions(EmbeddedStore store) {
-    this(store, Commit.Wait.HERE);
+    this(store, null);
   }
 
-  EmbeddedTransactions(EmbeddedStore store, Commit.Wait commitWait) {
-    this.commitWait = commitWait;
+  /** Creates transactions that commit in a group, or each by itself if that is null. */
+  EmbeddedTransactions(EmbeddedStore store, @Nullable SyncGroup group) {
+    this.group = group;
     this.store = store;
   }
 
@@ -118,8 +121,7 @@ final class EmbeddedTransactions implements TransactionalStore {
   }
 
   /** Executes a transaction. A receipt, if any, stores the result in the batch of the effect. */
-  Result execute(
-      Request.Transact request, @Nullable Receipt receipt, Commit.Wait wait, Deadline deadline) {
+  Result execute(Request.Transact request, @Nullable Receipt receipt, Deadline deadline) {
     store.checkOpen();
     deadline.check(Outcome.NOT_APPLIED);
     store.expiries.keepUp(deadline);
@@ -132,7 +134,7 @@ final class EmbeddedTransactions implements TransactionalStore {
               Commit.run(
                   store,
                   plan.stripes,
-                  wait,
+                  group,
                   deadline,
                   commit -> commit.stageAlone(command, receipt));
       Result result =
@@ -142,6 +144,24 @@ final class EmbeddedTransactions implements TransactionalStore {
       }
       deadline.check(Outcome.NOT_APPLIED);
     }
+  }
+
+  /**
+   * Executes a transaction without writes, whose caller will write if a check fails. That outcome
+   * is therefore a plain read. Otherwise, only the checked keys are durable on return.
+   */
+  Result readBeforeWrite(Request.Transact request, Deadline deadline) {
+    Result result = new EmbeddedTransactions(store, store.cleanup).execute(request, null, deadline);
+    if (result instanceof Result.Transacted done && done.failedCheck() < 0) {
+      for (Check check : request.checks()) {
+        if (check instanceof Check.OfKey one) {
+          awaitDurable(one.keyspace(), one.key(), deadline.remainingNanos());
+        } else {
+          Commit.awaitEarlier(store, store.locks.all(), group, deadline);
+        }
+      }
+    }
+    return result;
   }
 
   @Override
@@ -158,25 +178,32 @@ final class EmbeddedTransactions implements TransactionalStore {
       return store.meters.end(
           RequestType.TRANSACT,
           began,
-          (Response.Transacted) execute(request, null, commitWait, deadline).toResponse(request));
+          (Response.Transacted) execute(request, null, deadline).toResponse(request));
     } catch (KvException e) {
       throw store.meters.fail(RequestType.TRANSACT, began, e);
     }
   }
 
+  /** A renewal is cleanup, because a power loss also ends the process that holds the lease. */
+  @Override
+  public CompletableFuture<Response.Transacted> commitAsync(
+      Request.Transact request, long nanos, Scheduler scheduler) {
+    EmbeddedTransactions target =
+        isRenewal(request) ? new EmbeddedTransactions(store, store.cleanup) : this;
+    return CompletableFuture.supplyAsync(() -> target.commit(request, nanos), scheduler::execute);
+  }
+
+  private static boolean isRenewal(Request.Transact request) {
+    return request.parts().stream()
+        .allMatch(part ->
+            part instanceof Request.Update update
+                && update.edit() instanceof Edit.Lease lease
+                && lease.action() == Edit.Lease.Action.RENEW);
+  }
+
   @Override
   public void awaitDurable(String keyspace, Bytes key, long nanos) {
-    KeyspaceTable table =
-        store.durability == Durability.SYNC ? store.directory.find(keyspace) : null;
-    if (table != null) {
-      var _ =
-          Commit.run(
-              store,
-              StripedLocks.stripes(table.route().number(), key),
-              Commit.Wait.HERE,
-              new Deadline(store.clock, store.clock.nanos() + nanos),
-              commit -> true);
-    }
+    new KeyspaceWrites(store, keyspace).awaitEarlier(List.of(key), group, nanos);
   }
 
   @Override

@@ -243,7 +243,7 @@ final class Evictions {
         Commit.run(
             store,
             stripes,
-            Commit.Wait.NEVER,
+            store.cleanup,
             deadline,
             commit -> {
               int removed = 0;

@@ -15,10 +15,15 @@ import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.storage.Durability;
 import java.util.BitSet;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the writes to one keyspace of an embedded store, and runs each as a {@link Commit}. */
+/**
+ * Validates the writes to one keyspace of an embedded store, and runs each as a {@link Commit}, in
+ * a {@link SyncGroup} if it is given one.
+ */
 final class KeyspaceWrites {
   /**
    * The number of entries that a range deletion removes in one step. A step blocks all other
@@ -28,13 +33,11 @@ final class KeyspaceWrites {
 
   private final EmbeddedStore store;
   private final String name;
-  private final Commit.Wait wait;
   private volatile @Nullable KeyspaceTable table;
 
-  KeyspaceWrites(EmbeddedStore store, String name, Commit.Wait wait) {
+  KeyspaceWrites(EmbeddedStore store, String name) {
     this.store = store;
     this.name = name;
-    this.wait = wait;
   }
 
   String name() {
@@ -57,14 +60,14 @@ final class KeyspaceWrites {
   }
 
   /** Writes a value unconditionally, waiting up to {@code nanos} for the key's lock. */
-  Version put(Bytes key, Bytes value, long nanos) {
+  Version put(Bytes key, Bytes value, @Nullable SyncGroup group, long nanos) {
     KeyspaceTable keyspace = findOrCreate();
     KeyspaceLimits.checkEntry(keyspace.route(), key, value);
     if (keyspace.evictor() != null) {
       store.evictions.keepUp(keyspace, new Deadline(store.clock, store.clock.nanos() + nanos));
       Evictions.checkEvictable(keyspace);
     }
-    return Commit.put(store, keyspace, key, value, wait, nanos);
+    return Commit.put(store, keyspace, key, value, group, nanos);
   }
 
   /**
@@ -72,10 +75,11 @@ final class KeyspaceWrites {
    *
    * @param receipt stores the result in the same batch as the effect; null without a session
    */
-  Result execute(Request write, @Nullable Receipt receipt, Deadline deadline) {
+  Result execute(
+      Request write, @Nullable Receipt receipt, @Nullable SyncGroup group, Deadline deadline) {
     if (receipt == null && RequestType.isPlainPut(write)) {
       Request.Put put = (Request.Put) write;
-      return new Result.Written(put(put.key(), put.value(), deadline.remainingNanos()));
+      return new Result.Written(put(put.key(), put.value(), group, deadline.remainingNanos()));
     }
     KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate() : find();
     if (keyspace == null) {
@@ -83,7 +87,7 @@ final class KeyspaceWrites {
       return Commit.run(
           store,
           StripedLocks.none(),
-          wait,
+          group,
           deadline,
           commit -> commit.recordWithoutPut(result, receipt));
     }
@@ -98,7 +102,32 @@ final class KeyspaceWrites {
       store.expiries.keepUp(deadline);
     }
     return Commit.run(
-        store, stripes(operation), wait, deadline, commit -> commit.stageAlone(operation, receipt));
+        store,
+        stripes(operation),
+        group,
+        deadline,
+        commit -> commit.stageAlone(operation, receipt));
+  }
+
+  /** Waits, as a write that changes nothing would, for the earlier writes to some keys. */
+  void awaitEarlier(Collection<Bytes> keys, @Nullable SyncGroup group, long nanos) {
+    KeyspaceTable keyspace =
+        store.durability == Durability.SYNC ? store.directory.find(name) : null;
+    if (keyspace == null) {
+      return;
+    }
+    BitSet stripes = null;
+    for (Bytes key : keys) {
+      int stripe = StripedLocks.stripe(keyspace.route().number(), key);
+      if (!store.syncs.isQuiet(stripe)) {
+        stripes = stripes == null ? StripedLocks.none() : stripes;
+        stripes.set(stripe);
+      }
+    }
+    if (stripes != null) {
+      Deadline deadline = new Deadline(store.clock, store.clock.nanos() + nanos);
+      Commit.awaitEarlier(store, stripes, group, deadline);
+    }
   }
 
   private BitSet stripes(Operation operation) {
@@ -115,7 +144,7 @@ final class KeyspaceWrites {
   }
 
   /** Deletes all entries of a range, in steps, and returns their number. */
-  long deleteRange(KeyRange range, Deadline deadline) {
+  long deleteRange(KeyRange range, @Nullable SyncGroup group, Deadline deadline) {
     KeyspaceTable keyspace = find();
     if (keyspace == null) {
       return 0;
@@ -124,7 +153,7 @@ final class KeyspaceWrites {
     try {
       for (KeyRange rest = range; rest != null; ) {
         deadline.check(Outcome.NOT_APPLIED);
-        Step step = deleteFirst(keyspace, rest, deadline);
+        Step step = deleteFirst(keyspace, rest, group, deadline);
         removed += step.removed;
         rest = step.rest;
       }
@@ -145,13 +174,14 @@ final class KeyspaceWrites {
   /** One step of a range deletion. {@code rest} is null after the last. */
   private record Step(long removed, @Nullable KeyRange rest) {}
 
-  private Step deleteFirst(KeyspaceTable keyspace, KeyRange range, Deadline deadline) {
+  private Step deleteFirst(
+      KeyspaceTable keyspace, KeyRange range, @Nullable SyncGroup group, Deadline deadline) {
     Operation operation =
         new DeleteRangeOperation(keyspace.route().number(), range, REMOVED_PER_STEP, true);
     return Commit.run(
         store,
         stripes(operation),
-        wait,
+        group,
         deadline,
         commit -> {
           Result.Deleted deleted = (Result.Deleted) commit.stageAlone(operation, null);

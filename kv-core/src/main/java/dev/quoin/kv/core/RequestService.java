@@ -77,7 +77,12 @@ public interface RequestService {
     }
 
     /** See {@link dev.quoin.kv.spi.transport.Responder#holdUntil}. */
-    default boolean holdUntil(CompletableFuture<?> synced) {
+    default boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+      return false;
+    }
+
+    /** See {@link dev.quoin.kv.spi.transport.Responder#mayWriteNext}. */
+    default boolean mayWriteNext() {
       return false;
     }
 

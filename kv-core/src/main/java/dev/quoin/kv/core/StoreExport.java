@@ -139,7 +139,7 @@ public final class StoreExport implements Export, AutoCloseable {
     store.locks.lock(store.locks.all(), new Deadline(store.clock, store.options.timeout()));
     try {
       // A backup must hold nothing that a power loss can take, and the history must be complete.
-      store.syncs.await(store.syncs.last());
+      store.syncs.await(store.syncs.last(), false);
       return work.get();
     } finally {
       store.locks.unlock(store.locks.all());

@@ -3,11 +3,9 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ScannedExpiries;
-import dev.quoin.kv.core.session.Attempt;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.core.session.SessionOptions;
@@ -18,15 +16,15 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.storage.Durability;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,24 +38,17 @@ public final class StoreService implements AutoCloseable {
   /** The maximum size of the keys and values in a page. Larger page sizes are reduced to this. */
   public static final int MAX_PAGE_BYTES = KeyspaceReader.MAX_PAGE_BYTES;
 
-  private final EmbeddedStore store;
-  private final SessionTable sessions;
-  private final EmbeddedTransactions transactions;
+  final EmbeddedStore store;
+  final SessionTable sessions;
 
   private final ConcurrentHashMap<String, KeyspaceAccess> accessByName = new ConcurrentHashMap<>();
 
-  /** The operations on one keyspace. The caller must sync the writes of {@code unsynced}. */
-  private record KeyspaceAccess(
-      KeyspaceReads reads, KeyspaceWrites writes, KeyspaceWrites unsynced) {
-    KeyspaceWrites writes(Commit.Wait wait) {
-      return wait == Commit.Wait.HERE ? writes : unsynced;
-    }
-  }
+  /** The operations on one keyspace. */
+  private record KeyspaceAccess(KeyspaceReads reads, KeyspaceWrites writes) {}
 
   private StoreService(EmbeddedStore store, SessionTable sessions) {
     this.store = store;
     this.sessions = sessions;
-    this.transactions = new EmbeddedTransactions(store);
   }
 
   /**
@@ -236,46 +227,32 @@ public final class StoreService implements AutoCloseable {
 
   private Response write(RequestContext context, Request request) {
     Result result =
-        context.session() == RequestContext.NO_SESSION || RequestType.isReadOnlyTransaction(request)
-            ? applyWrite(context, request, null, Commit.Wait.HERE)
-            : sessions.once(
-                context, receipt -> applyWrite(context, request, receipt, Commit.Wait.HERE));
-
+        isInSession(context, request)
+            ? sessions.once(context, receipt -> apply(context, request, receipt, null))
+            : apply(context, request, null, null);
     return result.toResponse(request);
   }
 
-  /** Executes a write unsynced. The response is valid only once {@code sync} has succeeded. */
-  private Response write(RequestContext context, Request request, int part, SharedSync sync) {
-    Attempt attempt =
-        context.session() == RequestContext.NO_SESSION
-            ? Attempt.of(applyWrite(context, request, null, Commit.Wait.IN_CALLER))
-            : attempt(
-                context,
-                receipt -> applyWrite(context, request, receipt, Commit.Wait.IN_CALLER),
-                sync);
-    sync.add(part, attempt);
-    return attempt.result().toResponse(request);
+  static boolean isInSession(RequestContext context, Request write) {
+    return context.session() != RequestContext.NO_SESSION
+        && !RequestType.isReadOnlyTransaction(write);
   }
 
-  private Attempt attempt(
-      RequestContext context, Function<Receipt, Result> write, SharedSync sync) {
-    Receipt first = sessions.tryBegin(context, store.clock.nanos());
-    if (first != null) {
-      return sessions.finish(first, write);
+  /** Commits a write in a group, or by itself if that is null. */
+  Result apply(
+      RequestContext context, Request write, @Nullable Receipt receipt, @Nullable SyncGroup group) {
+    Deadline deadline = deadline(context);
+    if (!(write instanceof Request.Transact transaction)) {
+      return writes(String.valueOf(write.keyspace())).execute(write, receipt, group, deadline);
     }
-    // A retry waits for its first attempt, which may in turn be waiting for this sync.
-    sync.end();
-    return sessions.attempt(context, write);
+    EmbeddedTransactions transactions = new EmbeddedTransactions(store, group);
+    return context.isValidated() && RequestType.isReadOnlyTransaction(write)
+        ? transactions.readBeforeWrite(transaction, deadline)
+        : transactions.execute(transaction, receipt, deadline);
   }
 
-  private Result applyWrite(
-      RequestContext context, Request request, @Nullable Receipt receipt, Commit.Wait wait) {
-    if (RequestType.of(request) == RequestType.TRANSACT) {
-      return transactions.execute((Request.Transact) request, receipt, wait, deadline(context));
-    }
-    return access(String.valueOf(request.keyspace()))
-        .writes(wait)
-        .execute(request, receipt, deadline(context));
+  KeyspaceWrites writes(String keyspace) {
+    return access(keyspace).writes();
   }
 
   private Response many(RequestContext context, Request.Many many) {
@@ -295,29 +272,108 @@ public final class StoreService implements AutoCloseable {
     return contexts;
   }
 
-  /** Returns whether a request is a short write that needs a sync, and may use {@link #begin}. */
+  /** Returns whether a request is a short write that needs a sync, and may use {@link #submit}. */
   @Internal
-  public boolean canBegin(Request request) {
+  public boolean canSubmit(Request request) {
     return store.syncs.canDefer()
         && request.isWrite()
         && switch (RequestType.of(request)) {
           case PUT, UPDATE, DELETE, BATCH, WRITE_ALL, MANY -> true;
-          case TRANSACT ->
-              RequestType.isSmallTransaction(request)
-                  && !RequestType.isReadOnlyTransaction(request);
+          case TRANSACT -> RequestType.isSmallTransaction(request);
           default -> false;
         };
   }
 
   /**
-   * Executes a write for which {@link #canBegin} holds, or the parts of a {@link Request.Many},
-   * without waiting for the disk.
+   * Executes a write for which {@link #canSubmit} holds, and answers once it is durable, or at once
+   * if the caller's transport waits for the sync itself. Does not wait for the disk.
    */
   @Internal
-  public PendingWrites begin(RequestContext context, Request request) {
-    return request instanceof Request.Many many
-        ? beginAll(contexts(context, many), many.requests())
-        : beginAll(List.of(context), List.of(request));
+  public void submit(RequestContext context, Request request, RequestService.Caller caller) {
+    if (request instanceof Request.Many many) {
+      batch(contexts(context, many), many.requests())
+          .submit(
+              synced -> caller.holdUntil(synced, false),
+              all -> caller.answer(new Response.Many(all)),
+              caller::fail);
+    } else {
+      batch(List.of(context), List.of(request))
+          .submit(
+              synced -> caller.holdUntil(synced, false),
+              all -> answer(caller, all.getFirst()),
+              caller::fail);
+    }
+  }
+
+  /**
+   * Executes single-key writes as {@link #executeAll} does, and answers each. Waits for the disk
+   * only if they cannot be {@linkplain #submit submitted}.
+   */
+  @Internal
+  public void submitAll(List<? extends RequestService.Write> writes) {
+    List<RequestContext> contexts = new ArrayList<>(writes.size());
+    List<Request> requests = new ArrayList<>(writes.size());
+    for (RequestService.Write write : writes) {
+      contexts.add(write.context());
+      requests.add(write.request());
+    }
+    Consumer<List<Response>> answerAll =
+        responses -> {
+          for (int i = 0; i < writes.size(); i++) {
+            answer(writes.get(i), responses.get(i));
+          }
+        };
+    if (store.syncs.canDefer()) {
+      batch(contexts, requests)
+          .submit(synced -> false, answerAll, e -> writes.forEach(write -> write.fail(e)));
+    } else {
+      answerAll.accept(executeAll(contexts, requests));
+    }
+  }
+
+  private static void answer(RequestService.Caller caller, Response response) {
+    if (response instanceof Response.Failed failed) {
+      caller.fail(failed.toException());
+    } else {
+      caller.answer(response);
+    }
+  }
+
+  /**
+   * Executes a read on which a write may depend, and answers as {@link #submit} does. If the caller
+   * then finds nothing to write, it has thus seen only what is durable.
+   */
+  @Internal
+  public void submitRead(RequestContext context, Request read, RequestService.Caller caller) {
+    SyncGroup.submit(
+        store,
+        group -> {
+          Response response = execute(context, read);
+          writes(String.valueOf(read.keyspace()))
+              .awaitEarlier(
+                  List.of(Objects.requireNonNull(read.key())),
+                  group,
+                  context.remainingNanos(store.clock.nanos()));
+          return response;
+        },
+        new CallerAnswer(caller));
+  }
+
+  private record CallerAnswer(RequestService.Caller caller) implements SyncGroup.Answer<Response> {
+    @Override
+    public void succeeded(Response response) {
+      caller.answer(response);
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+      caller.fail(failure);
+    }
+
+    @Override
+    public boolean holdUntil(CompletableFuture<?> synced) {
+      return caller.holdUntil(synced, true);
+    }
   }
 
   /**
@@ -327,115 +383,12 @@ public final class StoreService implements AutoCloseable {
    * @return one response per request, which is {@link Response.Failed} for a request that failed
    */
   public List<Response> executeAll(List<RequestContext> contexts, List<Request> requests) {
-    PendingWrites pending = beginAll(contexts, requests);
-    pending.sync();
-    return pending.responses();
+    return batch(contexts, requests).run();
   }
 
-  /**
-   * Like {@link #executeAll}, but leaves the wait for the disk to its result, as {@link #begin}
-   * does.
-   */
-  @Internal
-  public PendingWrites beginAll(List<RequestContext> contexts, List<Request> requests) {
+  private RequestBatch batch(List<RequestContext> contexts, List<Request> requests) {
     store.checkOpen();
-    List<Response> responses = new ArrayList<>(requests.size());
-    SharedSync sync =
-        store.durability == Durability.SYNC ? new SharedSync(store.syncs, responses) : null;
-    try (ResponseBudget budget = new ResponseBudget(EmbeddedStore.WORKING_MEMORY)) {
-      while (responses.size() < requests.size()) {
-        int next = responses.size();
-        WriteGroup group = newGroup(requests, next);
-        if (group != null) {
-          write(group, contexts, requests, sync, responses);
-        }
-        if (responses.size() == next) {
-          responses.add(budget.take(part(contexts.get(next), requests.get(next), next, sync)));
-        }
-      }
-      return new PendingWrites(responses, sync);
-    } catch (RuntimeException | Error e) {
-      if (sync != null) {
-        sync.end();
-      }
-      throw e;
-    }
-  }
-
-  /** Returns an empty group for the writes from {@code first} on, or null to run one alone. */
-  private @Nullable WriteGroup newGroup(List<Request> requests, int first) {
-    if (first + 1 == requests.size()
-        || !requests.get(first).isWrite()
-        || !requests.get(first + 1).isWrite()) {
-      return null;
-    }
-    // The first write to a new keyspace runs alone, because it may create the keyspace.
-    KeyspaceTable keyspace = store.directory.find(String.valueOf(requests.get(first).keyspace()));
-    if (keyspace == null) {
-      return null;
-    }
-
-    return new WriteGroup(store, sessions, keyspace, access(keyspace.route().name()).unsynced());
-  }
-
-  /** Executes as many of the unanswered requests as the group accepts, which may be none. */
-  private void write(
-      WriteGroup group,
-      List<RequestContext> contexts,
-      List<Request> requests,
-      @Nullable SharedSync sync,
-      List<Response> responses) {
-    try {
-      long now = store.clock.nanos();
-      int end = responses.size();
-      while (end < requests.size() && group.add(contexts.get(end), requests.get(end), now)) {
-        end++;
-      }
-      if (end > responses.size()) {
-        group.write();
-      }
-      while (responses.size() < end) {
-        int index = responses.size();
-        responses.add(finishNext(group, requests.get(index), index, sync));
-      }
-    } catch (RuntimeException | Error e) {
-      group.abandon(e);
-      throw e;
-    }
-  }
-
-  private static Response finishNext(
-      WriteGroup group, Request request, int index, @Nullable SharedSync sync) {
-    try {
-      Attempt attempt = group.finishNext();
-      if (sync == null) {
-        attempt.confirm();
-      } else {
-        sync.add(index, attempt);
-      }
-      return attempt.result().toResponse(request);
-    } catch (KvException e) {
-      return refusal(request, e, sync);
-    }
-  }
-
-  private Response part(
-      RequestContext context, Request part, int index, @Nullable SharedSync sync) {
-    try {
-      deadline(context).check(Outcome.NOT_APPLIED);
-      return part.isWrite() && sync != null
-          ? write(context, part, index, sync)
-          : execute(context, part);
-    } catch (KvException e) {
-      return refusal(part, e, sync);
-    }
-  }
-
-  private static Response refusal(Request request, KvException why, @Nullable SharedSync sync) {
-    if (sync != null && request.isWrite()) {
-      sync.addRefusal();
-    }
-    return Response.Failed.of(why);
+    return new RequestBatch(this, contexts, requests);
   }
 
   /** Returns a keyspace's operations. Caches only existing keyspaces, to bound memory use. */
@@ -445,9 +398,7 @@ public final class StoreService implements AutoCloseable {
       Arguments.checkKeyspace(keyspace);
       found =
           new KeyspaceAccess(
-              new KeyspaceReads(store, keyspace),
-              new KeyspaceWrites(store, keyspace, Commit.Wait.HERE),
-              new KeyspaceWrites(store, keyspace, Commit.Wait.IN_CALLER));
+              new KeyspaceReads(store, keyspace), new KeyspaceWrites(store, keyspace));
       if (store.directory.find(keyspace) != null) {
         accessByName.put(keyspace, found);
       }

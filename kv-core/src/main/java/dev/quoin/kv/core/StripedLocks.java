@@ -61,6 +61,10 @@ final class StripedLocks {
     return lock;
   }
 
+  boolean isLocked(int stripe) {
+    return locks[stripe >> shift].isLocked();
+  }
+
   /** Waits until the current holder of a stripe, if any, has released it. */
   void awaitRelease(int stripe, Deadline deadline) {
     lock(SINGLE[stripe], deadline);

@@ -13,6 +13,7 @@ import dev.quoin.kv.core.history.PreviousValues;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class WriteFeed {
   private static final Duration PUBLISH_POLL = Duration.ofMillis(1);
 
+  private static final long MAX_UNPUBLISHED_BYTES = Share.UNSYNCED_CHANGES.ofHeap();
+
   /** The group number in watch tokens. Random, because positions are invalid after a reopen. */
   private final long group;
 
@@ -67,6 +70,9 @@ final class WriteFeed {
   @GuardedBy("this")
   private long last;
 
+  /** The size of the writes that have ended, but are still in the list. Written under this lock. */
+  private volatile long unpublishedBytes;
+
   /** Why a change is missing from the history, until it has restarted. Written under this lock. */
   private volatile @Nullable Throwable gap;
 
@@ -87,6 +93,11 @@ final class WriteFeed {
 
   boolean isEnabled() {
     return isEnabled;
+  }
+
+  /** Returns whether further writes should wait until those in memory have been synced. */
+  boolean isFull() {
+    return unpublishedBytes >= MAX_UNPUBLISHED_BYTES;
   }
 
   boolean keepsPrevious(int keyspace) {
@@ -191,6 +202,7 @@ final class WriteFeed {
   private synchronized void end(Write write, long ticket) {
     write.ticket = ticket;
     write.hasEnded = true;
+    unpublishedBytes = unpublishedBytes + write.bytes;
     publish();
   }
 
@@ -205,6 +217,7 @@ final class WriteFeed {
   private synchronized void publish() {
     for (Write first = oldest; first != null && first.isReady(); first = oldest) {
       oldest = first.next;
+      unpublishedBytes = unpublishedBytes - first.bytes;
       newest = oldest == null ? null : newest;
       // A write with more changes than positions takes further numbers, and later writes move up.
       int extra = Math.max(0, first.changes.size() - 1) / StoredChange.MAX_PER_WRITE;
@@ -266,6 +279,7 @@ final class WriteFeed {
     private @Nullable Write next;
     private boolean hasEnded;
     private long ticket;
+    private long bytes;
 
     /** How many numbers earlier writes have taken since this one began. Guarded by the feed. */
     private long moved;
@@ -342,6 +356,7 @@ final class WriteFeed {
           keepsPrevious(change.keyspace()) ? withPrevious(keyspace, change, asOf) : change;
       keyspaces.add(keyspace);
       changes.add(whole);
+      bytes += whole.bytes();
     }
 
     private StoredChange withPrevious(KeyspaceTable keyspace, StoredChange change, long asOf) {

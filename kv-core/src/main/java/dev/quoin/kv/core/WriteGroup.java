@@ -34,6 +34,7 @@ final class WriteGroup {
   private final SessionTable sessions;
   private final KeyspaceTable keyspace;
   private final KeyspaceWrites writes;
+  private final SyncGroup syncGroup;
   private final List<Member> members = new ArrayList<>();
   private final BitSet stripes = StripedLocks.none();
   private long bytes;
@@ -54,7 +55,12 @@ final class WriteGroup {
   private @Nullable KvException failure;
 
   WriteGroup(
-      EmbeddedStore store, SessionTable sessions, KeyspaceTable keyspace, KeyspaceWrites writes) {
+      EmbeddedStore store,
+      SessionTable sessions,
+      KeyspaceTable keyspace,
+      KeyspaceWrites writes,
+      SyncGroup syncGroup) {
+    this.syncGroup = syncGroup;
     this.store = store;
     this.sessions = sessions;
     this.keyspace = keyspace;
@@ -111,7 +117,7 @@ final class WriteGroup {
       Deadline deadline = new Deadline(store.clock, earliestNanos);
       store.expiries.keepUp(deadline);
       store.evictions.keepUp(keyspace, deadline);
-      var _ = Commit.run(store, stripes, Commit.Wait.IN_CALLER, deadline, this::stage);
+      var _ = Commit.run(store, stripes, syncGroup, deadline, this::stage);
     } catch (KvException e) {
       failure = e;
     }
@@ -165,6 +171,6 @@ final class WriteGroup {
     // The failure may concern only other members: an entry is damaged, or an index at its memory
     // limit rejects new keys.
     Member member = members.get(index);
-    return writes.execute(member.request, member.receipt, member.deadline);
+    return writes.execute(member.request, member.receipt, syncGroup, member.deadline);
   }
 }

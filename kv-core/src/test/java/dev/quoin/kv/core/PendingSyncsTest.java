@@ -8,17 +8,22 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Change;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.internal.call.Upkeep;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.EngineDecorator;
 import dev.quoin.kv.tck.internal.Stores;
@@ -397,13 +402,44 @@ class PendingSyncsTest {
   }
 
   @Test
-  void replaceAllKeepsFewChangesWaitingForASlowDisk() throws Exception {
-    Map<Long, Long> view = numbers();
-    kv.keyspace("map").watch(KeyRange.all()).close();
+  void changesThatWaitForASlowDiskHoldBoundedMemory() throws Exception {
+    Bytes large = Bytes.copyOf(new byte[1 << 20]);
+    int fit = (int) (Share.UNSYNCED_CHANGES.ofHeap() / large.length());
+    keyspace.put(KEY, large);
+    keyspace.watch(KeyRange.all()).close();
+    startUntilSync(() -> keyspace.put(OTHER, VALUE));
+    Version first = keyspace.get(KEY).orElseThrow().version();
 
-    startUntilSync(() -> view.replaceAll((key, value) -> -1L));
-    Awaits.until("the caller joins the sync in the background", () -> syncs.get() == 2);
+    for (int i = 0; i < fit + 20; i++) {
+      calls.add(keyspace.async().expire(KEY, Expiry.after(Duration.ofHours(1))));
+    }
+    Awaits.until("a delayed write to join the syncs", () -> syncs.get() == 3);
 
-    assertThat(view.values()).filteredOn(value -> value < 0).hasSize(256);
+    Version last = keyspace.async().get(KEY).join().orElseThrow().version();
+    assertThat(last.index() - first.index()).isLessThan(fit + 20);
+    assertThat(calls).noneMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void onlyANodeSyncsTheRenewalOfALease() {
+    keyspace.put(KEY, VALUE);
+    store.execute(leaseEdit(Edit.Lease.Action.ATTACH));
+    syncs.set(0);
+    Request.Transact renewal = leaseEdit(Edit.Lease.Action.RENEW);
+
+    Response.Transacted renewed =
+        new EmbeddedTransactions(store.kv.store())
+            .commitAsync(renewal, Duration.ofMinutes(1).toNanos(), Platform.system().scheduler())
+            .join();
+
+    assertThat(((Response.Updated) renewed.responses().getFirst()).number()).isNotZero();
+    assertThat(syncs).hasValue(0);
+    store.execute(renewal);
+    assertThat(syncs).hasValue(1);
+  }
+
+  private static Request.Transact leaseEdit(Edit.Lease.Action action) {
+    Request edit = new Request.Update(NAME, KEY, new Edit.Lease(action, 7, 3_600_000));
+    return new Request.Transact(List.of(), List.of(edit), List.of());
   }
 }

@@ -1,12 +1,17 @@
 package dev.quoin.kv.client.keyspace;
 
 import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.api.internal.DurableReads;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.internal.call.BackgroundCalls;
 import dev.quoin.kv.internal.call.BlockingKeyspace;
 import dev.quoin.kv.internal.call.CallObserver;
@@ -18,25 +23,32 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking view of a client's keyspace. */
 public final class ClientKeyspace extends BlockingKeyspace
-    implements StoreMember, RemoteKeyspace, BackgroundCalls {
+    implements StoreMember, RemoteKeyspace, BackgroundCalls, DurableReads<Bytes, Entry> {
   final ClientAsyncKeyspace awaited;
   private final ClientAsyncKeyspace async;
+  private final ShardMaps maps;
   private final Platform platform;
 
   /** The last other client that was found to use the same store. */
   private volatile @Nullable Calls verified;
 
   /** Makes blocking calls on {@code awaited}; {@link #async()} returns {@code async}. */
-  public ClientKeyspace(ClientAsyncKeyspace awaited, ClientAsyncKeyspace async, Platform platform) {
+  public ClientKeyspace(
+      ClientAsyncKeyspace awaited, ClientAsyncKeyspace async, ShardMaps maps, Platform platform) {
     super(awaited);
     this.awaited = awaited;
     this.async = async;
+    this.maps = maps;
     this.platform = platform;
   }
 
@@ -66,12 +78,51 @@ public final class ClientKeyspace extends BlockingKeyspace
 
   @Override
   public Keyspace withTimeout(Duration timeout) {
-    return new ClientKeyspace(awaited.withTimeout(timeout), async.withTimeout(timeout), platform);
+    return new ClientKeyspace(
+        awaited.withTimeout(timeout), async.withTimeout(timeout), maps, platform);
   }
 
   @Override
   public Keyspace validatedReads() {
-    return new ClientKeyspace(awaited.validatedReads(), async.validatedReads(), platform);
+    return new ClientKeyspace(awaited.validatedReads(), async.validatedReads(), maps, platform);
+  }
+
+  @Override
+  public Optional<Entry> get(Bytes key) {
+    return get(key, ReadOptions.DEFAULT);
+  }
+
+  @Override
+  public Map<Bytes, Entry> getAll(Collection<Bytes> keys) {
+    return getAll(keys, ReadOptions.DEFAULT);
+  }
+
+  @Override
+  public void awaitDurable(Collection<Bytes> keys) {
+    durableReads().await(keys);
+  }
+
+  @Override
+  public void awaitDurableScans(Bytes anyKey) {
+    durableReads().awaitAll(anyKey);
+  }
+
+  @Override
+  public Optional<Entry> getToWrite(Bytes key, Ends ends) {
+    Map<Bytes, Entry> found = durableReads().tryRead(List.of(key), key, ends);
+    return found == null
+        ? DurableReads.super.getToWrite(key, ends)
+        : Optional.ofNullable(found.get(key));
+  }
+
+  @Override
+  public Map<Bytes, Entry> getAllToWrite(List<Bytes> keys, Bytes decisive, Ends ends) {
+    Map<Bytes, Entry> found = durableReads().tryRead(keys, decisive, ends);
+    return found == null ? DurableReads.super.getAllToWrite(keys, decisive, ends) : found;
+  }
+
+  private ClientDurableReads durableReads() {
+    return new ClientDurableReads(awaited.calls, maps, name(), Arguments.nanos(timeout()));
   }
 
   @Override

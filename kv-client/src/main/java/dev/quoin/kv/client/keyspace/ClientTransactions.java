@@ -1,27 +1,21 @@
 package dev.quoin.kv.client.keyspace;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
-import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Implements the operations that transactions need with blocking calls to the nodes. */
 public record ClientTransactions(
-    Calls calls,
-    Function<String, Keyspace> keyspaces,
-    Scheduler scheduler,
-    BooleanSupplier isCluster)
+    Calls calls, Function<String, Keyspace> keyspaces, Scheduler scheduler, ShardMaps maps)
     implements TransactionalStore {
   @Override
   public Keyspace keyspace(String name) {
@@ -39,23 +33,9 @@ public record ClientTransactions(
         calls.call(Math.max(0, nanos), request, Response.Transacted.class, done -> done));
   }
 
-  /**
-   * A cluster applies only what is durable. A standalone node answers a check once the key's last
-   * write is, and the result of the check does not matter.
-   */
   @Override
   public void awaitDurable(String keyspace, Bytes key, long nanos) {
-    if (!isCluster.getAsBoolean()) {
-      Check any = new Check.Unchanged(keyspace, key, null);
-      try {
-        var _ = commit(new Request.Transact(List.of(any), List.of(), List.of()), nanos);
-      } catch (KvException e) {
-        // A read-only store opens no session, and has nothing to sync.
-        if (e.code() != ErrorCode.UNSUPPORTED) {
-          throw e;
-        }
-      }
-    }
+    new ClientDurableReads(calls, maps, keyspace, nanos).await(List.of(key));
   }
 
   @Override

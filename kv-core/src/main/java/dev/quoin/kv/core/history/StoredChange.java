@@ -164,7 +164,8 @@ public record StoredChange(
     return new StoredChange(keyspace, detach(changed), expiresAtMillis, knowsPrevious);
   }
 
-  long bytes() {
+  /** Returns the approximate size on the heap. */
+  public long bytes() {
     return FIXED_BYTES
         + length(changed.key())
         + length(changed.value())

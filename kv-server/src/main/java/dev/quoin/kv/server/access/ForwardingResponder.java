@@ -75,7 +75,12 @@ public class ForwardingResponder implements Responder {
   }
 
   @Override
-  public boolean holdUntil(CompletableFuture<?> synced) {
-    return caller.holdUntil(synced);
+  public boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+    return caller.holdUntil(synced, isRead);
+  }
+
+  @Override
+  public boolean mayWriteNext() {
+    return caller.mayWriteNext();
   }
 }

@@ -138,8 +138,13 @@ final class Call implements RequestService.Write {
   }
 
   @Override
-  public boolean holdUntil(CompletableFuture<?> synced) {
-    return responder.holdUntil(synced);
+  public boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+    return responder.holdUntil(synced, isRead);
+  }
+
+  @Override
+  public boolean mayWriteNext() {
+    return responder.mayWriteNext();
   }
 
   /** Sends a response that is not the last one. */

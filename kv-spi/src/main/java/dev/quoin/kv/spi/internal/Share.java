@@ -66,6 +66,8 @@ public enum Share {
    * The replaced values that one write collects for watches: enough for a step of a range deletion.
    */
   PREVIOUS_VALUES(Kind.SINGLE, 1, 8, 16 << 20),
+  /** The changes that one store keeps for watches until they are synced. */
+  UNSYNCED_CHANGES(Kind.SINGLE, 1, 64, 64 << 20),
   REDIS_KEYS(Kind.SINGLE, 1, 8, 16 << 20),
   REDIS_TRANSACTION(Kind.SINGLE, 1, 8, 32 << 20),
   RESTORE_READ_AHEAD(Kind.SINGLE, 1, 64, 32 << 20),

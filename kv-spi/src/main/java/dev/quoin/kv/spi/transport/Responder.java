@@ -95,10 +95,21 @@ public interface Responder {
    * share its sync. A transport that accepts must send the client nothing until {@code synced} has
    * completed, and must disconnect if it fails. The future covers all earlier writes too.
    *
+   * @param isRead whether the response is that of a read after which the client {@linkplain
+   *     #mayWriteNext may write}
    * @return whether the transport accepts the offer
    */
   @Internal
-  default boolean holdUntil(CompletableFuture<?> synced) {
+  default boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+    return false;
+  }
+
+  /**
+   * Returns whether the client's command may write, depending on this read. It may also find
+   * nothing to do, so a node answers the read as it would a write: only with what is durable.
+   */
+  @Internal
+  default boolean mayWriteNext() {
     return false;
   }
 }

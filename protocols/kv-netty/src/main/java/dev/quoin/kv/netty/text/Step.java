@@ -45,6 +45,11 @@ public sealed interface Step {
       return !isDirect();
     }
 
+    /** See {@link Responder#mayWriteNext}. */
+    default boolean mayWriteNext() {
+      return false;
+    }
+
     /**
      * Returns whether the reply is an unbounded stream, which ends together with the connection
      * when the client half-closes or the listener drains.

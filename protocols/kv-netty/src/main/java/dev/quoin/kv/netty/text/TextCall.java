@@ -100,11 +100,18 @@ final class TextCall implements Responder, Runnable {
   }
 
   @Override
-  public boolean holdUntil(CompletableFuture<?> synced) {
-    if (mayHold) {
+  public boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+    // A command that goes on to write would otherwise wait for two syncs.
+    boolean accepts = mayHold || isRead;
+    if (accepts) {
       hold = synced;
     }
-    return mayHold;
+    return accepts;
+  }
+
+  @Override
+  public boolean mayWriteNext() {
+    return step.mayWriteNext();
   }
 
   /** Returns the sync that the reply must wait for, or null. Valid once the call has completed. */

@@ -46,6 +46,11 @@ public final class TimedCommand implements Step.Call {
   }
 
   @Override
+  public boolean mayWriteNext() {
+    return true;
+  }
+
+  @Override
   public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
     long now = clock.nanos();
     if (deadline == null) {

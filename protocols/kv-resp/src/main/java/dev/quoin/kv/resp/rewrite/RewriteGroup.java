@@ -99,8 +99,8 @@ final class RewriteGroup implements RewriteBatch.Chunk {
     }
 
     @Override
-    public boolean holdUntil(CompletableFuture<?> synced) {
-      return all.holdUntil(synced);
+    public boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+      return all.holdUntil(synced, isRead);
     }
   }
 }

@@ -75,8 +75,8 @@ final class RewriteRound {
   }
 
   /** Returns whether all members that the in-flight request serves hold their replies back. */
-  boolean holdUntil(CompletableFuture<?> synced) {
-    return members.stream().allMatch(member -> member.responder().holdUntil(synced));
+  boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+    return members.stream().allMatch(member -> member.responder().holdUntil(synced, isRead));
   }
 
   void join(Member member) {

@@ -50,7 +50,12 @@ final class RoundResponder implements UnaryResponder {
   }
 
   @Override
-  public boolean holdUntil(CompletableFuture<?> synced) {
-    return round.holdUntil(synced);
+  public boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
+    return round.holdUntil(synced, isRead);
+  }
+
+  @Override
+  public boolean mayWriteNext() {
+    return true;
   }
 }
