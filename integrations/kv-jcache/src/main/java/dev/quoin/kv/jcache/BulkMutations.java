@@ -167,7 +167,9 @@ final class BulkMutations<K, V> {
         changed.add(mutation.action());
       }
     }
-    if (!writes.isEmpty() && !writer.test(writes)) {
+    if (writes.isEmpty()) {
+      entries.awaitDurable(entries.keyspace(), ids.stream().flatMap(List::stream).toList());
+    } else if (!writer.test(writes)) {
       return false;
     }
     // The first change carries the time of all, so that the averages stay right.

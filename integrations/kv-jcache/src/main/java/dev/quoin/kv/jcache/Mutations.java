@@ -3,6 +3,7 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.api.internal.DurableReads.Ends;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -29,6 +30,8 @@ final class Mutations<K, V> {
     READING,
     /** Does not count as a hit or a miss. */
     WRITING,
+    /** A get that may load. It is {@link #READING}, but waits for the disk only if it writes. */
+    LOADING,
     /** Part of a bulk operation that has already called the writer. */
     WRITTEN
   }
@@ -50,12 +53,22 @@ final class Mutations<K, V> {
 
   /** Runs an operation. It runs again after a conflict, unless the writer has been called. */
   <T extends @Nullable Object> T run(K key, Mode mode, Function<Mutation<K, V>, T> operation) {
-    return run(entries.keyspace(), key, mode, operation);
+    return run(entries.keyspace(), key, mode, null, operation);
+  }
+
+  /** Runs an operation that has nothing to do in one state of its key, which saves a request. */
+  <T extends @Nullable Object> T run(
+      K key, Mode mode, Ends ends, Function<Mutation<K, V>, T> operation) {
+    return run(entries.keyspace(), key, mode, ends, operation);
   }
 
   /** Runs an operation that writes through a {@linkplain StoredEntries#inBulk view}. */
   <T extends @Nullable Object> T run(
-      Keyspace target, K key, Mode mode, Function<Mutation<K, V>, T> operation) {
+      Keyspace target,
+      K key,
+      Mode mode,
+      @Nullable Ends ends,
+      Function<Mutation<K, V>, T> operation) {
     List<Bytes> ids = entries.ids(key);
     long start = statistics.start();
     return locks.with(
@@ -63,14 +76,23 @@ final class Mutations<K, V> {
         () -> {
           Runnable onConflict = entries.newConflictCheck();
           while (true) {
-            StoredEntries.Found<V> found = entries.read(ids);
+            StoredEntries.Found<V> found = entries.readToWrite(target, ids, ends);
             Mutation<K, V> mutation = new Mutation<>(key, found, entries, integration::readThrough);
             T result = operation.apply(mutation);
             if (commit(target, ids, found, mutation, mode, start, onConflict)) {
+              if (mode != Mode.LOADING && !writes(found, mutation)) {
+                entries.awaitDurable(target, ids, found, ends);
+              }
               return result;
             }
           }
         });
+  }
+
+  private boolean writes(StoredEntries.Found<V> found, Mutation<K, V> mutation) {
+    return mutation.action() != Mutation.Action.NONE
+        && mutation.action() != Mutation.Action.ACCESS
+        && (found.value() != null || mutation.action() != Mutation.Action.REMOVE);
   }
 
   /** Returns false if the key has changed and nothing was done. */
@@ -216,7 +238,7 @@ final class Mutations<K, V> {
   }
 
   private void count(Mutation<K, V> mutation, Mode mode, long start) {
-    if (mode == Mode.READING) {
+    if (mode == Mode.READING || mode == Mode.LOADING) {
       statistics.get(mutation.existed(), start);
     }
   }
@@ -251,6 +273,7 @@ final class Mutations<K, V> {
     return run(
         key,
         Mode.WRITING,
+        Ends.IF_ABSENT,
         mutation -> {
           mutation.remove();
           return mutation.existed();

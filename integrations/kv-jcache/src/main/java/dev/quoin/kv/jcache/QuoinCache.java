@@ -3,6 +3,7 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.api.internal.DurableReads.Ends;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.jcache.Mutations.Mode;
 import dev.quoin.kv.opener.SharedLease;
@@ -156,7 +157,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
             ? entries.read(entries.ids(key))
             : entries.readNear(entries.ids(key));
     if (found.value() == null && integration.readsThrough()) {
-      return mutations.run(key, Mode.READING, Mutation::getValue);
+      return mutations.run(key, Mode.LOADING, Mutation::getValue);
     }
     return accessed(found, start);
   }
@@ -286,25 +287,26 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public boolean putIfAbsent(K key, V value) {
     check(key, value);
-    return setIf(key, value, entry -> !entry.exists());
+    return setIf(key, value, Ends.IF_PRESENT, entry -> !entry.exists());
   }
 
   @Override
   public boolean replace(K key, V oldValue, V newValue) {
     check(key, oldValue, newValue);
-    return setIf(key, newValue, entry -> entry.holds(oldValue));
+    return setIf(key, newValue, Ends.IF_ABSENT, entry -> entry.holds(oldValue));
   }
 
   @Override
   public boolean replace(K key, V value) {
     check(key, value);
-    return setIf(key, value, Mutation::exists);
+    return setIf(key, value, Ends.IF_ABSENT, Mutation::exists);
   }
 
-  private boolean setIf(K key, V value, Predicate<Mutation<K, V>> condition) {
+  private boolean setIf(K key, V value, Ends ends, Predicate<Mutation<K, V>> condition) {
     return mutations.run(
         key,
         Mode.READING,
+        ends,
         entry -> {
           boolean holds = condition.test(entry);
           if (holds) {
@@ -321,6 +323,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     return mutations.run(
         key,
         Mode.READING,
+        Ends.IF_ABSENT,
         entry -> {
           V before = entry.peek();
           if (before != null) {
@@ -342,6 +345,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     return mutations.run(
         key,
         Mode.READING,
+        Ends.IF_ABSENT,
         entry -> {
           boolean holds = entry.holds(oldValue);
           if (holds) {
@@ -357,6 +361,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     return mutations.run(
         key,
         Mode.READING,
+        Ends.IF_ABSENT,
         entry -> {
           V before = entry.peek();
           entry.remove();
@@ -385,6 +390,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
       }
       removeAll(keys);
     }
+    entries.awaitDurableScans();
   }
 
   @Override
@@ -405,6 +411,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
         target,
         key,
         Mode.READING,
+        null,
         entry -> {
           try {
             return processor.process(entry, arguments);

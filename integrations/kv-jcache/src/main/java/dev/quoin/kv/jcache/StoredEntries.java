@@ -16,6 +16,8 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.api.internal.BulkWrites;
+import dev.quoin.kv.api.internal.DurableReads;
+import dev.quoin.kv.api.internal.DurableReads.Ends;
 import dev.quoin.kv.internal.call.Edits;
 import dev.quoin.kv.internal.call.PlatformKeyspace;
 import dev.quoin.kv.internal.call.Upkeep;
@@ -240,6 +242,42 @@ final class StoredEntries<K, V> {
     }
     Bytes id = ids.get(0);
     return found(id, List.of(), call(() -> keyspace.get(id)).orElse(null));
+  }
+
+  /** Like {@link #read}; see {@link DurableReads#getToWrite}. */
+  Found<V> readToWrite(Keyspace target, List<Bytes> ids, @Nullable Ends ends) {
+    DurableReads<Bytes, Entry> durable = DurableReads.of(target);
+    if (durable == null || ends == null || ids.size() > 1) {
+      return read(ids);
+    }
+    Bytes id = ids.get(0);
+    return found(id, List.of(), call(() -> durable.getToWrite(id, ends)).orElse(null));
+  }
+
+  /** Waits until a result of {@link #readToWrite} that has led to no write is durable. */
+  void awaitDurable(Keyspace target, List<Bytes> ids, Found<V> found, @Nullable Ends ends) {
+    if (ends == null || ids.size() > 1 || !ends.with(found.version() != null)) {
+      awaitDurable(target, ids);
+    }
+  }
+
+  void awaitDurable(Keyspace target, List<Bytes> ids) {
+    withDurable(target, durable -> durable.awaitDurable(ids));
+  }
+
+  /** Waits until what the iterators so far have seen is durable. */
+  void awaitDurableScans() {
+    withDurable(keyspace, durable -> durable.awaitDurableScans(prefix));
+  }
+
+  private static void withDurable(Keyspace target, Consumer<DurableReads<Bytes, Entry>> action) {
+    DurableReads<Bytes, Entry> durable = DurableReads.of(target);
+    if (durable != null) {
+      call(() -> {
+        action.accept(durable);
+        return true;
+      });
+    }
   }
 
   /** Like {@link #read}, but possibly from the near cache, so no write may depend on the result. */

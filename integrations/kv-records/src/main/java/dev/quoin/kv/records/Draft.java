@@ -2,10 +2,13 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
+import dev.quoin.kv.api.internal.DurableReads;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Draft {
   private final Kv kv;
+  private final @Nullable DurableReads<Bytes, Entry> durable;
   private final String keyspace;
   private final RecordReads reads;
   private final boolean guesses;
@@ -37,8 +41,15 @@ final class Draft {
 
   private boolean hasGuessedEntry;
 
+  /** The key without whose entry the operation has nothing to do, if there is one. */
+  private @Nullable Bytes needed;
+
+  /** Whether that entry was found absent, and this is known to be durable. */
+  private boolean lacksNeeded;
+
   private Draft(StoreContext context, RecordReads reads, boolean guesses) {
     this.kv = context.kv();
+    this.durable = DurableReads.of(context.keyspace());
     this.keyspace = context.keyspace().name();
     this.reads = reads;
     this.guesses = guesses;
@@ -78,15 +89,40 @@ final class Draft {
     }
   }
 
+  /**
+   * Says that the operation has nothing to do unless a key has an entry. If it has none, the read
+   * then also does the waiting of {@link #commit}, which saves a client a round trip.
+   */
+  void needs(Bytes key) {
+    needed = guesses ? key : null;
+  }
+
   /** Returns an entry as it was before this draft's writes. */
   @Nullable Entry stored(Bytes key) {
     if (!known.containsKey(key)) {
       unread.add(key);
-      Map<Bytes, Entry> found = reads.getAll(List.copyOf(unread));
+      Map<Bytes, Entry> found = read(List.copyOf(unread));
       unread.forEach(each -> known.put(each, found.get(each)));
       unread.clear();
     }
     return known.get(key);
+  }
+
+  private Map<Bytes, Entry> read(List<Bytes> keys) {
+    Bytes decisive = needed;
+    if (durable == null || decisive == null || !unread.contains(decisive)) {
+      return reads.getAll(keys);
+    }
+    try {
+      Map<Bytes, Entry> found = durable.getAllToWrite(keys, decisive, DurableReads.Ends.IF_ABSENT);
+      lacksNeeded = !found.containsKey(decisive);
+      return found;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.TOO_LARGE) {
+        throw e;
+      }
+      return reads.getAll(keys);
+    }
   }
 
   /** Returns a value as this draft leaves it. */
@@ -125,9 +161,15 @@ final class Draft {
     return writes.size();
   }
 
-  /** Sends the writes in one request. Returns false if a read or a guess does not hold. */
+  /**
+   * Sends the writes in one request, or without any waits until the reads are durable. Returns
+   * false if a read or a guess does not hold.
+   */
   boolean commit() {
     if (writes.isEmpty()) {
+      if (durable != null && !lacksNeeded) {
+        durable.awaitDurable(known.keySet());
+      }
       return true;
     }
     TransactionRequest.Builder request = TransactionRequest.builder();

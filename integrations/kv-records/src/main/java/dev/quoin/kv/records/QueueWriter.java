@@ -103,6 +103,7 @@ public class QueueWriter<T> {
     return write(
         id,
         draft -> {
+          draft.needs(layout.stateKey(id));
           JobState state = layout.state(draft, id);
           if (state == null || state.status() == Status.RUNNING) {
             return false;
@@ -121,6 +122,7 @@ public class QueueWriter<T> {
     return write(
         id,
         draft -> {
+          draft.needs(layout.stateKey(id));
           JobState state = layout.state(draft, id);
           if (state == null || state.status() != Status.DEAD) {
             return false;

@@ -141,6 +141,12 @@ final class RowChanges<V> {
     draft.prefetch(layout.rowKey(id));
   }
 
+  /** Says that there is nothing to do unless a row exists; see {@link Draft#needs}. */
+  RowChanges<V> needing(Bytes id) {
+    draft.needs(layout.rowKey(id));
+    return this;
+  }
+
   StoredRow<V> read(Bytes id) {
     prefetch(id);
     return layout.stored(id, draft.get(layout.rowKey(id)));

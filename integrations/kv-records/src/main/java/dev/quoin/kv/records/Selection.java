@@ -155,9 +155,14 @@ public final class Selection<K, V> {
   public long deleteAll() {
     BulkWrite<V> deletion = table.deletion(row -> finder.matches(row, window.range()));
     // A row can move behind a pass of several batches, so the last pass must have only one.
-    for (Batches pass = new Batches(FIRST_BATCH); ; pass = new Batches(MAX_BATCH)) {
+    for (boolean isFirstPass = true; ; isFirstPass = false) {
+      Batches pass = new Batches(isFirstPass ? FIRST_BATCH : MAX_BATCH);
       long deleted = deletion.run(StreamSupport.stream(pass, false).map(Hit::row).iterator());
       if (pass.fetches == 1 || !finder.canRowsMove() || deletion.isInTransaction()) {
+        // A delete makes all that was read before it durable.
+        if (!deletion.isInTransaction() && (deleted == 0 || !isFirstPass || pass.fetches > 1)) {
+          layout.context.awaitDurableScans();
+        }
         return deleted;
       }
     }

@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
@@ -12,6 +13,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.api.internal.DurableReads;
 import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.call.StoreMember;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -46,6 +48,14 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform, Kv
   /** Deletes a range of any size. */
   void deleteRange(KeyRange range) {
     keyspace.withTimeout(BULK_TIMEOUT).deleteRange(range);
+  }
+
+  /** Ends a call whose last reads have led to no write, once what they have seen is durable. */
+  void awaitDurableScans() {
+    DurableReads<Bytes, Entry> durable = DurableReads.of(keyspace);
+    if (durable != null) {
+      durable.awaitDurableScans(prefix());
+    }
   }
 
   RecordReads reads() {

@@ -32,6 +32,7 @@ record TableDrop(TableLayout<?, ?> layout) {
     StoreContext context = layout.context;
     // A transaction would create a keyspace that does not exist.
     if (context.reads().get(layout.listKey) == null && isEmpty(context.reads())) {
+      context.awaitDurableScans();
       return;
     }
     for (int round = 0; round < MAX_ROUNDS; round++) {
@@ -52,6 +53,7 @@ record TableDrop(TableLayout<?, ?> layout) {
   /** Returns false if the index is not listed. */
   boolean dropIndex(IndexId index) {
     if (!storedList(layout.context.reads()).items().containsKey(index)) {
+      layout.context.awaitDurableScans();
       return false;
     }
     List<KeyRange> ranges =

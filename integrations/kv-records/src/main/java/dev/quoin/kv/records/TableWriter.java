@@ -126,7 +126,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
     return write(
         id,
         change -> {
-          StoredRow<V> before = change.read(id);
+          StoredRow<V> before = change.needing(id).read(id);
           if (before.bytes == null) {
             return Optional.empty();
           }
@@ -154,7 +154,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   public boolean delete(K key) {
     Bytes id = layout.id(key);
     checkOverwrite(id);
-    return write(id, change -> change.delete(List.of(layout.stored(id, null)), row -> true)) > 0;
+    return write(
+            id, change -> change.needing(id).delete(List.of(layout.stored(id, null)), row -> true))
+        > 0;
   }
 
   /** Warns if the transaction's function has read this row only outside the transaction. */
