@@ -196,6 +196,7 @@
     <chronicle-map.version>2026.1</chronicle-map.version>
     <jetcd.version>0.8.7</jetcd.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <ycsb.version>0.17.0</ycsb.version>
     <lz4.version>1.17.1</lz4.version>
     <noop-htrace.version>4.1.7</noop-htrace.version>
@@ -653,6 +654,11 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial</groupId>
+        <artifactId>sqlite-jdbc</artifactId>
+        <version>${sqlite-jdbc.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

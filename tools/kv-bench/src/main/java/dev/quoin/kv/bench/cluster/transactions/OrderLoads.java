@@ -12,28 +12,26 @@ import java.util.concurrent.atomic.AtomicLong;
 final class OrderLoads {
   private static final int CUSTOMERS = 50;
 
-  private final Orders orders;
+  private final GrowingOrders orders;
   private final Bytes body;
-  private final BlockingClients clients;
   private final AtomicLong keys = new AtomicLong();
   private final AtomicLong inserted = new AtomicLong();
 
   /** Inserts the rows that the first lookups need into an empty table. */
-  OrderLoads(Orders orders, Bytes body, BlockingClients clients) throws IOException {
+  OrderLoads(GrowingOrders orders, Bytes body) throws IOException {
     this.orders = orders;
     this.body = body;
-    this.clients = clients;
-    for (int i = 0; i < CUSTOMERS * Orders.ROWS_PER_LOOKUP; i++) {
+    for (int i = 0; i < CUSTOMERS * GrowingOrders.ROWS_PER_LOOKUP; i++) {
       insert(0);
     }
   }
 
-  Result inserts(double seconds) throws IOException, InterruptedException {
+  Result inserts(BlockingClients clients, double seconds) throws IOException, InterruptedException {
     return clients.measure(
         seconds, this::insert, () -> expect("rows in the table", orders.size(), inserted.get()));
   }
 
-  Result lookups(double seconds) throws IOException, InterruptedException {
+  Result lookups(BlockingClients clients, double seconds) throws IOException, InterruptedException {
     return clients.measure(seconds, this::lookUp);
   }
 
@@ -45,6 +43,7 @@ final class OrderLoads {
 
   private void lookUp(int client) throws IOException {
     long customer = ThreadLocalRandom.current().nextLong(CUSTOMERS);
-    expect("rows of a lookup", orders.latest(client, customer).size(), Orders.ROWS_PER_LOOKUP);
+    expect(
+        "rows of a lookup", orders.latest(client, customer).size(), GrowingOrders.ROWS_PER_LOOKUP);
   }
 }

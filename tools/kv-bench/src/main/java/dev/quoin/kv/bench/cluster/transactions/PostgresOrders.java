@@ -1,9 +1,6 @@
 package dev.quoin.kv.bench.cluster.transactions;
 
-import dev.quoin.kv.Bytes;
 import java.io.IOException;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
@@ -45,10 +42,6 @@ final class PostgresOrders implements Orders {
     postgres.execute(CREATE.formatted(table));
   }
 
-  private static Order read(ResultSet row) throws SQLException {
-    return new Order(row.getLong(1), row.getLong(2), row.getLong(3), Bytes.copyOf(row.getBytes(4)));
-  }
-
   @Override
   public void insert(int client, long key, Order order) throws IOException {
     postgres.write(
@@ -76,7 +69,7 @@ final class PostgresOrders implements Orders {
 
   @Override
   public List<Order> latest(int client, long customer) throws IOException {
-    return postgres.query(client, lookup, PostgresOrders::read, customer);
+    return postgres.query(client, lookup, Order::read, customer);
   }
 
   @Override
@@ -84,7 +77,7 @@ final class PostgresOrders implements Orders {
     postgres.inTransaction(
         client,
         () -> {
-          List<Order> found = postgres.query(client, lock, PostgresOrders::read, key);
+          List<Order> found = postgres.query(client, lock, Order::read, key);
           return !found.isEmpty()
               && postgres.write(client, updateAndCommit, found.get(0).revised().revision(), key);
         });

@@ -190,15 +190,16 @@ public final class TransactionsCommand extends ScenarioCommand {
     loads.put(Work.RESERVATION, seconds -> reservations.run(blocking(1), seconds));
 
     RecordStore store = RecordStore.of(kv, "records");
-    OrderLoads growing = new OrderLoads(QuoinOrders.open(store, "orders"), body, all);
-    loads.put(Work.INSERTS, growing::inserts);
-    loads.put(Work.LOOKUPS, growing::lookups);
+    OrderLoads growing = new OrderLoads(QuoinOrders.open(store, "orders"), body);
+    loads.put(Work.INSERTS, seconds -> growing.inserts(all, seconds));
+    loads.put(Work.LOOKUPS, seconds -> growing.lookups(all, seconds));
 
     FixedTableLoads fixed = new FixedTableLoads(QuoinOrders.open(store, "fixed"), body, all);
     loads.put(Work.UPDATES, fixed::updates);
     loads.put(Work.COUNTS, fixed::counts);
 
-    loads.put(Work.JOBS, new Jobs(store.queue("jobs", Codec.bytes()), body, all)::run);
+    loads.put(
+        Work.JOBS, new Jobs(Jobs.Queue.of(store.queue("jobs", Codec.bytes())), body, all)::run);
   }
 
   private void addPostgresLoads(Map<Work, Load> loads, Postgres postgres, Bytes body)
@@ -216,9 +217,10 @@ public final class TransactionsCommand extends ScenarioCommand {
         after(shop::vacuum, seconds -> reservations.run(blocking(1), seconds)));
 
     PostgresOrders orders = new PostgresOrders(postgres, "orders");
-    OrderLoads growing = new OrderLoads(orders, body, all);
-    loads.put(Work.POSTGRES_INSERTS, growing::inserts);
-    loads.put(Work.POSTGRES_LOOKUPS, after(orders::vacuum, growing::lookups));
+    OrderLoads growing = new OrderLoads(orders, body);
+    loads.put(Work.POSTGRES_INSERTS, seconds -> growing.inserts(all, seconds));
+    loads.put(
+        Work.POSTGRES_LOOKUPS, after(orders::vacuum, seconds -> growing.lookups(all, seconds)));
 
     PostgresOrders rows = new PostgresOrders(postgres, "fixed_orders");
     FixedTableLoads fixed = new FixedTableLoads(rows, body, all);

@@ -58,12 +58,12 @@ class LoadChecksTest {
   @Test
   void insertsFailIfARowIsMissing() throws Exception {
     QuoinOrders orders = QuoinOrders.open(shop, "orders");
-    OrderLoads loads = new OrderLoads(orders, BODY, CLIENTS);
-    assertThat(loads.inserts(SECONDS).problem()).isNull();
+    OrderLoads loads = new OrderLoads(orders, BODY);
+    assertThat(loads.inserts(CLIENTS, SECONDS).problem()).isNull();
 
     orders.table().delete(1L);
 
-    assertThat(loads.inserts(SECONDS).problem()).startsWith("rows in the table");
+    assertThat(loads.inserts(CLIENTS, SECONDS).problem()).startsWith("rows in the table");
   }
 
   @Test
