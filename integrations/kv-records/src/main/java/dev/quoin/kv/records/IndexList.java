@@ -7,10 +7,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * only if a tool has copied them.
  *
  * <p>It is stored as text: a line with the format number, then a line such as {@code reference 1
- * unique READY} for each index.
+ * unique READY} for each index. The line of an index that needs work ends with a time, which
+ * earlier releases ignore and leave out.
  *
  * @param entry the entry from which the list was read, or null if there is none
  * @param isNewTable whether the table was found to have neither a list nor rows
@@ -43,7 +46,13 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
     DROPPED
   }
 
-  record Item(boolean isUnique, State state) {}
+  /**
+   * A listed index.
+   *
+   * @param attendedMillis when it began to need work, or when a pass has last renewed this time; 0
+   *     if it needs none, or the time is unknown
+   */
+  record Item(boolean isUnique, State state, long attendedMillis) {}
 
   static IndexList parse(String table, Entry entry) {
     try {
@@ -58,7 +67,10 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
         String[] words = line.split(" ", -1);
         items.put(
             new IndexId(words[0], Integer.parseInt(words[1])),
-            new Item(words[2].equals("unique"), State.valueOf(words[3])));
+            new Item(
+                words[2].equals("unique"),
+                State.valueOf(words[3]),
+                words.length > 4 ? Long.parseLong(words[4]) : 0));
       }
       return new IndexList(entry, items, false);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -80,9 +92,13 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
     StringBuilder text = new StringBuilder().append(FORMAT);
     items.forEach((id, item) ->
         text.append(
-            "\n%s %s %s %s"
+            "\n%s %s %s %s%s"
                 .formatted(
-                    id.name(), id.version(), item.isUnique ? "unique" : "plain", item.state)));
+                    id.name(),
+                    id.version(),
+                    item.isUnique ? "unique" : "plain",
+                    item.state,
+                    item.attendedMillis == 0 ? "" : " " + item.attendedMillis)));
     return utf8(text.toString());
   }
 
@@ -112,14 +128,32 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
     return others;
   }
 
-  IndexList including(Index<?, ?> index) {
-    return items.containsKey(index.id)
-        ? this
-        : with(index.id, new Item(index.isUnique, state(index.id)));
+  /** Returns whether a listed index needs work, and has not been {@link #attended} for a time. */
+  boolean isUnattended(IndexId id, long nowMillis, Duration time) {
+    Item item = items.get(id);
+    return item != null && needsWork(id) && nowMillis - item.attendedMillis >= time.toMillis();
+  }
+
+  IndexList including(Index<?, ?> index, LongSupplier nowMillis) {
+    if (items.containsKey(index.id)) {
+      return this;
+    }
+    long attendedMillis = needsWork(index.id) ? nowMillis.getAsLong() : 0;
+    return with(index.id, new Item(index.isUnique, state(index.id), attendedMillis));
   }
 
   IndexList with(IndexId id, State state) {
-    return with(id, new Item(requireNonNull(items.get(id)).isUnique, state));
+    Item item = requireNonNull(items.get(id));
+    return with(id, new Item(item.isUnique, state, state == State.NOTED ? item.attendedMillis : 0));
+  }
+
+  /**
+   * Starts the time after which an index that needs work counts as {@linkplain ForgottenIndexes
+   * forgotten}.
+   */
+  IndexList attended(IndexId id, long nowMillis) {
+    Item item = requireNonNull(items.get(id));
+    return with(id, new Item(item.isUnique, item.state, nowMillis));
   }
 
   private IndexList with(IndexId id, Item item) {

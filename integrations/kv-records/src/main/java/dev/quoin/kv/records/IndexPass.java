@@ -103,10 +103,12 @@ final class IndexPass<V> {
     if (!list.needsWork(index)) {
       isFinal = true;
       return false;
+    } else if (new ForgottenIndexes(layout).renew(list, index)) {
+      return true;
     } else if (list.state(index) == State.NOTED) {
       return resolveNotes(list);
     } else if (!list.items().containsKey(index)) {
-      draft.put(layout.listKey, list.including(indexer.index).encode());
+      draft.put(layout.listKey, list.including(indexer.index, layout.context::wallMillis).encode());
     } else {
       Bytes from = draft.get(progressKey);
       Bytes end = endOfRows(list);

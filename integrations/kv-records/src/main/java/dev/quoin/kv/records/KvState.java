@@ -23,7 +23,10 @@ final class KvState {
   /** The keyspaces that were found to have no capacity. */
   final Set<String> checkedKeyspaces = ConcurrentHashMap.newKeySet();
 
-  /** The dropped indexes that were reported. One warning stands for all tenants of a keyspace. */
+  /**
+   * The dropped or undeclared indexes that were reported. One warning stands for all tenants of a
+   * keyspace.
+   */
   final Set<String> reportedIndexes = ConcurrentHashMap.newKeySet();
 
   /** Whether a {@link ClockMismatch} was reported. */

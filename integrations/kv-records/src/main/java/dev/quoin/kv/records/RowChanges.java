@@ -159,7 +159,7 @@ final class RowChanges<V> {
     // A delete needs no index to be listed, and a full store would reject a longer list.
     boolean isDelete = after.bytes == null;
     for (Indexer<V> indexer : layout.indexers.values()) {
-      list = isDelete ? list : list.including(indexer.index);
+      list = isDelete ? list : list.including(indexer.index, layout.context::wallMillis);
       State state = list.state(indexer.index.id);
       Consumer<Bytes> isUnknown = id -> addUnknown(indexer.index.id, id);
       if (state == State.READY) {
@@ -184,7 +184,10 @@ final class RowChanges<V> {
       } else {
         hasNotedDelete |= isDelete;
         Indexer.note(draft, noteKey, before, after);
-        list = stored.state(index) == State.READY ? list.with(index, State.NOTED) : list;
+        new ForgottenIndexes(layout).warnOnce(index);
+        if (stored.state(index) == State.READY) {
+          list = list.with(index, State.NOTED).attended(index, layout.context.wallMillis());
+        }
       }
     }
     if ((stored.entry() == null && !isDelete) || !list.equals(stored)) {

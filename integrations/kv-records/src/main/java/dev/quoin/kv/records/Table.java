@@ -92,11 +92,19 @@ public final class Table<K, V> extends TableWriter<K, V> {
   /**
    * Compares the declared indexes with the rows, in one snapshot and without writing. To repair an
    * index, raise its {@linkplain Index#version(int) version}. A unique index that is declared but
-   * was dropped is a problem too.
+   * was dropped is a problem too. So is an undeclared index whose notes no process has worked on
+   * for an hour.
    *
    * @return a description of each problem, up to 100 for each index; empty if there is none
    */
   public List<String> verify() {
+    List<String> problems =
+        new ArrayList<>(layout.indexers.isEmpty() ? List.of() : compareIndexes());
+    problems.addAll(new ForgottenIndexes(layout).describe());
+    return List.copyOf(problems);
+  }
+
+  private List<String> compareIndexes() {
     StoreContext context = layout.context;
     return context
         .kv()

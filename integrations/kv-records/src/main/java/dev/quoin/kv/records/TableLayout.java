@@ -240,14 +240,19 @@ final class TableLayout<K, V> {
   private void warnOfLostConstraints(IndexList list) {
     for (Indexer<V> indexer : indexers.values()) {
       Optional<String> lost = lostConstraint(indexer, list);
-      if (lost.isPresent()
-          && context
-              .shared()
-              .reportedIndexes
-              .add(context.keyspace().name() + "/" + name + "/" + indexer.index)) {
+      if (lost.isPresent() && isFirstReportOf(indexer.index.id)) {
         LOG.log(Level.WARNING, lost.get());
       }
     }
+  }
+
+  /** Returns true once for an index as a declared one, and once as an undeclared one. */
+  boolean isFirstReportOf(IndexId index) {
+    String declared = indexers.containsKey(index) ? "declared " : "";
+    return context
+        .shared()
+        .reportedIndexes
+        .add(declared + context.keyspace().name() + "/" + name + "/" + index);
   }
 
   /** Describes a unique index that was dropped, unless another declared version replaces it. */

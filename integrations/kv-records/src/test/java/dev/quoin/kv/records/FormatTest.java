@@ -12,6 +12,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.IOException;
@@ -78,9 +79,15 @@ class FormatTest {
                 entry -> Keys.withoutPrefix(utf8("{shop}"), entry.key()), Entry::value));
   }
 
+  private static Platform stoppedAt(long wallMillis) {
+    FakeClock clock = new FakeClock();
+    clock.setWallMillis(wallMillis);
+    return Platform.system().withClock(clock).withScheduler(new VirtualTime(1));
+  }
+
   @Test
   void tableHasTheDocumentedEntries(@TestKv Kv kv) {
-    RecordStore shop = RecordStore.of(kv, "shop");
+    RecordStore shop = RecordStore.of(kv, "shop").withPlatform(stoppedAt(1_234));
     Index<String, String> plain = Index.of("a", String.class, row -> row);
     Index<String, String> unique = Index.unique("b", String.class, row -> row);
     shop.table("t", Long.class, Codec.utf8(), plain, unique).put(1L, "x");
@@ -93,7 +100,7 @@ class FormatTest {
             Map.of(
                 tuple("t", 1), utf8("y"),
                 tuple("t", 2), utf8("z"),
-                tuple("t#indexes"), utf8("1\na 1 plain READY\nb 1 unique NOTED"),
+                tuple("t#indexes"), utf8("1\na 1 plain READY\nb 1 unique NOTED 1234"),
                 tuple("t/a", 1, "y", 1), tuple(1),
                 tuple("t/a", 1, "z", 2), tuple(2),
                 tuple("t/b", 1, "x"), tuple(1),
@@ -200,6 +207,7 @@ class FormatTest {
     RecordStore.of(kv, "shop").table("t", Long.class, Codec.utf8()).put(1L, "x");
     List<Map<Bytes, Bytes>> steps = new CopyOnWriteArrayList<>();
     RecordStore.of(Intercepted.beforeEachCommit(kv, request -> steps.add(contents(kv))), "shop")
+        .withPlatform(stoppedAt(1_234))
         .table("t", Long.class, Codec.utf8(), Index.of("a", String.class, (String row) -> row))
         .awaitIndexes(Checks.MINUTE);
 
@@ -207,7 +215,7 @@ class FormatTest {
         .contains(
             Map.of(
                 bytes("02 't 00 1501"), utf8("x"),
-                bytes("02 't#indexes 00"), utf8("1\na 1 plain BUILDING"),
+                bytes("02 't#indexes 00"), utf8("1\na 1 plain BUILDING 1234"),
                 bytes("02 't/a 00 1501 02 'x 00 1501"), bytes("1501"),
                 bytes("02 't/a#build 00 1501"), bytes("'{shop} 02 't 00 1501 00")));
   }

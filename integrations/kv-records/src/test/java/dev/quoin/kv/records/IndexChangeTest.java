@@ -250,10 +250,10 @@ class IndexChangeTest {
       newVersion(kv).insert(1L, Order.of("ann", "r0"));
 
       assertThat(warnings.messages())
-          .singleElement()
-          .asString()
-          .contains("index reference", "dropped");
-      assertThat(newVersion(kv).verify()).isEqualTo(warnings.messages());
+          .satisfiesExactly(
+              first -> assertThat(first).contains("index reference", "dropped"),
+              second -> assertThat(second).contains("reference version 2", "does not declare"));
+      assertThat(newVersion(kv).verify()).containsExactly(warnings.messages().getFirst());
     }
   }
 

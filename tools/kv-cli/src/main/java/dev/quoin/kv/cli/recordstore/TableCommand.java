@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.recordstore;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.HintPrinter;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.RowPrinter;
@@ -99,6 +100,10 @@ public final class TableCommand {
               index.notes());
         }
       }
+      if (indexes.stream().anyMatch(index -> index.notes() > 0)) {
+        // This table declares no index, so it reads no rows, and names only forgotten indexes.
+        found.table().verify().forEach(new HintPrinter(terminal())::warn);
+      }
     }
   }
 
@@ -108,7 +113,8 @@ public final class TableCommand {
         "List the tables, with the state of each index.",
         "Prints the keyspace, record store and table, and for each index its version and state:"
             + " building, catching-up, ready or dropped. A note stands for a row that waits to be"
-            + " indexed, or cannot be.",
+            + " indexed, or cannot be. A warning names each index whose notes no application has"
+            + " worked on for an hour.",
         "Fields in JSON: keyspace, store, table, and for an index also index, version,"
             + " unique, state, percent and notes."
       })

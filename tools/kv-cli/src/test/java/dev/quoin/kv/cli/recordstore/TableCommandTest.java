@@ -9,7 +9,10 @@ import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.records.Index;
 import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,8 +57,25 @@ final class TableCommandTest {
     }
     Answer answer = run("table watch orders");
     assertThat(answer.out()).endsWith("catching-up, 1 notes\n");
-    assertThat(answer.err()).contains("start the application");
+    assertThat(answer.err()).contains("start the application").doesNotContain("dropIndex");
     assertThat(answer.code()).isEqualTo(1);
+  }
+
+  @Test
+  void listWarnsOfAnIndexWhoseNotesHaveWaitedForAnHour() {
+    FakeClock earlier = new FakeClock();
+    earlier.setWallMillis(Platform.system().clock().wallMillis() - Duration.ofHours(2).toMillis());
+    try (Kv store = EmbeddedKv.open(directory)) {
+      RecordStore.of(store, "shop")
+          .withPlatform(Platform.system().withClock(earlier))
+          .table("orders", Long.class, Codec.utf8())
+          .delete(1L);
+    }
+
+    Answer answer = run("table list");
+
+    assertThat(answer.code()).isZero();
+    assertThat(answer.err()).contains("index text", "dropIndex", "kv table drop-index");
   }
 
   @Test
