@@ -83,9 +83,9 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
   }
 
   /** Returns whether a stored list has an index that is not dropped. Accepts an invalid list. */
-  static boolean hasIndex(Entry entry) {
+  static boolean hasIndex(Bytes list) {
     String dropped = " " + State.DROPPED;
-    return entry.value().toUtf8().lines().skip(1).anyMatch(line -> !line.endsWith(dropped));
+    return list.toUtf8().lines().skip(1).anyMatch(line -> !line.endsWith(dropped));
   }
 
   Bytes encode() {

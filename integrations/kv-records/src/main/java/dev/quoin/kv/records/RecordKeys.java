@@ -1,7 +1,7 @@
 package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.internal.Internal;
 import java.nio.charset.StandardCharsets;
@@ -48,14 +48,28 @@ public final class RecordKeys {
     return match.matches() ? key.slice(0, match.end(1)).concat(LIST_END) : null;
   }
 
+  /** Returns the range of a table's rows, given the key of its list. */
+  public static KeyRange rowsOf(Bytes listKey) {
+    return Keys.under(nameOf(listKey).concat(Bytes.utf8("\0")));
+  }
+
+  /** Returns the range of all keys of a table's indexes, given the key of its list. */
+  public static KeyRange indexKeysOf(Bytes listKey) {
+    return KeyRange.prefix(nameOf(listKey).concat(Bytes.utf8("/")));
+  }
+
+  private static Bytes nameOf(Bytes listKey) {
+    return listKey.slice(0, listKey.length() - LIST_END.length());
+  }
+
   /** Returns whether a table's list has an index that is not dropped. */
-  public static boolean hasIndex(Entry list) {
+  public static boolean hasIndex(Bytes list) {
     return IndexList.hasIndex(list);
   }
 
   /** Returns a text such as {@code table orders of shop} for the key of a list. */
   public static String describeTable(Bytes listKey) {
-    String name = listKey.slice(0, listKey.length() - LIST_END.length()).toUtf8();
+    String name = nameOf(listKey).toUtf8();
     int endOfTag = name.indexOf('}');
     return "table "
         + name.substring(endOfTag + 2)

@@ -3,86 +3,156 @@ package dev.quoin.kv.cli.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.records.RecordKeys;
-import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps a load from writing the rows of a table without their index entries. Not thread-safe.
+ * Keeps a load from changing a table that has indexes, whose entries it cannot compute. The rows of
+ * such a table, and its list of indexes, must be stored already. Not thread-safe.
  *
- * <p>A dump of a whole table has those entries and the table's list of indexes, but only after the
- * rows. So the input is read ahead once it has a row of a table that has indexes in the store.
+ * <p>A table without rows has nothing to protect, so the load removes what is left of it. The file
+ * then brings its own indexes, or the application builds them.
  */
 final class IndexedRows {
+  private static final int KEYS_PER_DELETE = 512;
+
+  private final Kv kv;
   private final Keyspace keyspace;
-  private final LoadInput input;
 
-  /** The keys of the lists of indexes that are known to be in the input. */
-  private final Set<Bytes> listsOfInput = new HashSet<>();
+  /** The tables that this load creates, by the keys of their lists. */
+  private final Set<Bytes> created = new HashSet<>();
 
-  /** The lists that the previous chunk needed, so that a large table costs one read. */
-  private Set<Bytes> justChecked = Set.of();
+  /** The lists that the other tables had when the load reached them, by their keys. */
+  private final Map<Bytes, Bytes> existing = new HashMap<>();
 
-  private boolean hasLookedAhead;
-
-  IndexedRows(Keyspace keyspace, LoadInput input) {
+  IndexedRows(Kv kv, Keyspace keyspace) {
+    this.kv = kv;
     this.keyspace = keyspace;
-    this.input = input;
   }
 
-  /** Notes a record of the input. */
-  void see(FileRecord record) {
-    if (record.key().equals(RecordKeys.listKeyOf(record.key()))) {
-      listsOfInput.add(record.key());
-    }
+  /** Returns whether a record is a table's list of indexes. */
+  static boolean isList(FileRecord record) {
+    return record.key().equals(RecordKeys.listKeyOf(record.key()));
   }
 
-  /** Throws if the records that the input has just returned must not be written. */
-  void check(List<FileRecord> records) throws IOException {
-    Set<Bytes> lists = new HashSet<>();
+  /** Throws if the next records must not be written. */
+  void check(List<FileRecord> records) {
+    Map<Bytes, List<FileRecord>> byTable = new HashMap<>();
     for (FileRecord record : records) {
       Bytes list = RecordKeys.listKeyOf(record.key());
-      if (list != null) {
-        (list.equals(record.key()) ? listsOfInput : lists).add(list);
+      if (list != null && !created.contains(list)) {
+        byTable.computeIfAbsent(list, first -> new ArrayList<>()).add(record);
       }
-    }
-    List<Bytes> unknown =
-        lists.stream()
-            .filter(list -> !listsOfInput.contains(list) && !justChecked.contains(list))
-            .toList();
-    justChecked = lists;
-    if (unknown.isEmpty()) {
-      return;
     }
     try {
-      for (Entry list : keyspace.getAll(unknown).values()) {
-        if (RecordKeys.hasIndex(list) && !isInInput(List.of(list.key()))) {
-          throw new UsageException(
-              "the file has rows of %s without their index entries, so lookups would miss them; write them with the table's putAll, or load a dump of the whole record store"
-                  .formatted(RecordKeys.describeTable(list.key())));
+      readLists(byTable.keySet());
+      List<FileRecord> guarded = new ArrayList<>();
+      byTable.forEach((list, ofTable) -> {
+        Bytes stored = existing.get(list);
+        if (stored != null) {
+          boolean hasIndex = RecordKeys.hasIndex(stored);
+          ofTable.stream()
+              .filter(each -> hasIndex || (isList(each) && RecordKeys.hasIndex(each.value())))
+              .forEach(guarded::add);
         }
-      }
+      });
+      requireStored(guarded);
     } catch (KvException e) {
-      if (e.code() != ErrorCode.FORBIDDEN) {
-        throw e;
-      } else if (!isInInput(unknown)) {
-        throw new FailureReport.WithAdvice(
-            e, "to load the rows of a table, the user must be able to read whether it has indexes");
+      throw e.code() != ErrorCode.FORBIDDEN
+          ? e
+          : new FailureReport.WithAdvice(
+              e, "to load the rows of a table, the user must be able to read the table");
+    }
+  }
+
+  private void readLists(Set<Bytes> lists) {
+    List<Bytes> unread = lists.stream().filter(list -> !existing.containsKey(list)).toList();
+    Map<Bytes, Entry> found = read(unread);
+    for (Bytes list : unread) {
+      Entry entry = found.get(list);
+      if (entry != null) {
+        existing.put(list, Bytes.copyOf(entry.value().asByteBuffer()));
+      } else {
+        created.add(list);
       }
     }
   }
 
-  private boolean isInInput(List<Bytes> lists) throws IOException {
-    if (!hasLookedAhead) {
-      hasLookedAhead = true;
-      input.lookAhead(this::see);
+  private void requireStored(List<FileRecord> records) {
+    Map<Bytes, Entry> stored = read(records.stream().map(FileRecord::key).toList());
+    for (FileRecord record : records) {
+      Entry entry = stored.get(record.key());
+      if (entry != null && entry.value().equals(record.value())) {
+        continue;
+      }
+      Bytes list = Objects.requireNonNull(RecordKeys.listKeyOf(record.key()));
+      if (!created.contains(list)) {
+        if (!removeIfEmpty(list)) {
+          throw new UsageException(
+              "%s differs from the file, and a load cannot update its indexes; write the rows with the table's putAll, or drop the table with Table.drop and load the file again"
+                  .formatted(RecordKeys.describeTable(list)));
+        }
+        existing.remove(list);
+        created.add(list);
+      }
     }
-    return listsOfInput.containsAll(lists);
+  }
+
+  /** The stored rows may be much larger than the file's, and so not fit in one response. */
+  private Map<Bytes, Entry> read(List<Bytes> keys) {
+    try {
+      return keys.isEmpty() ? Map.of() : keyspace.getAll(keys);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.TOO_LARGE || keys.size() == 1) {
+        throw e;
+      }
+      Map<Bytes, Entry> found = new HashMap<>(read(keys.subList(0, keys.size() / 2)));
+      found.putAll(read(keys.subList(keys.size() / 2, keys.size())));
+      return found;
+    }
+  }
+
+  /**
+   * Deletes the keys of a table's indexes, and then its list. Returns false if it has a row. Each
+   * step checks that, so that a concurrent insert cannot lose its entries.
+   */
+  private boolean removeIfEmpty(Bytes list) {
+    String name = keyspace.name();
+    for (KeyRange rest = RecordKeys.indexKeysOf(list); ; ) {
+      Scan step = Scan.range(rest).keysOnly().limit(KEYS_PER_DELETE);
+      Scan anyRow = Scan.range(RecordKeys.rowsOf(list)).keysOnly().limit(1);
+      Optional<List<Entry>> deleted =
+          kv.transact(tx -> {
+            if (!tx.scan(name, anyRow).entries().isEmpty()) {
+              return Optional.empty();
+            }
+            List<Entry> left = tx.scan(name, step).entries();
+            left.forEach(entry -> tx.delete(name, entry.key()));
+            if (left.isEmpty()) {
+              tx.delete(name, list);
+            }
+            return Optional.of(left);
+          });
+      if (deleted.isEmpty() || deleted.get().isEmpty()) {
+        return deleted.isPresent();
+      }
+      rest =
+          KeyRange.of(
+              KeyRange.after(deleted.get().getLast().key()), Objects.requireNonNull(rest.to()));
+    }
   }
 }

@@ -88,16 +88,16 @@ public final class LoadCommand extends StoreCommand {
     Path regular = !isStandardInput && Files.isRegularFile(file) ? file : null;
     // If the caller has closed standard input, its descriptor belongs to a file that the JVM needs.
     try (InputStream in =
-            isStandardInput
-                ? CloseShieldInputStream.wrap(terminal().in())
-                : Files.newInputStream(file);
-        LoadInput input =
-            new LoadInput(
-                in, regular, chosen, recordFormat != null, new HintPrinter(terminal())::warn)) {
+        isStandardInput
+            ? CloseShieldInputStream.wrap(terminal().in())
+            : Files.newInputStream(file)) {
+      LoadInput input =
+          new LoadInput(
+              in, regular, chosen, recordFormat != null, new HintPrinter(terminal())::warn);
       Progress progress =
           new Progress(
               terminal(), "acknowledged", input.size(), () -> store.syncIfDeferred(opened));
-      new RecordLoader(input, new IndexedRows(keyspace, input), target, progress).run(skip);
+      new RecordLoader(input, new IndexedRows(opened.kv(), keyspace), target, progress).run(skip);
     }
     return 0;
   }

@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Writes the records of a file in chunks, with several chunks in flight. A record counts as
@@ -20,8 +22,13 @@ final class RecordLoader {
 
   private static final int CHUNK_RECORDS = 512;
 
-  /** A write in flight. */
-  private record Chunk(CompletableFuture<?> written, int records) {}
+  /**
+   * A write in flight.
+   *
+   * @param lists its lists of indexes, which are written only after all earlier records. Otherwise
+   *     a load that continues after a failure could find a table with indexes, and rows missing.
+   */
+  private record Chunk(CompletableFuture<?> written, int records, List<FileRecord> lists) {}
 
   private final LoadInput input;
   private final IndexedRows rows;
@@ -43,18 +50,22 @@ final class RecordLoader {
    */
   void run(long skipped) throws IOException {
     for (; acknowledged < skipped; acknowledged++) {
-      FileRecord record = input.next();
-      if (record == null) {
+      if (input.next() == null) {
         throw new UsageException(
             "--skip: %s (expected: at most the file's %s records)"
                 .formatted(skipped, acknowledged));
       }
-      rows.see(record);
     }
     try {
       for (List<FileRecord> records = next(); !records.isEmpty(); records = next()) {
         rows.check(records);
-        inFlight.add(new Chunk(target.write(records), records.size()));
+        Map<Boolean, List<FileRecord>> byIsList =
+            records.stream().collect(Collectors.partitioningBy(IndexedRows::isList));
+        inFlight.add(
+            new Chunk(
+                target.write(byIsList.getOrDefault(false, List.of())),
+                records.size(),
+                byIsList.getOrDefault(true, List.of())));
         if (inFlight.size() > target.maxInFlight()) {
           acknowledge(inFlight.remove());
         }
@@ -84,6 +95,9 @@ final class RecordLoader {
 
   private void acknowledge(Chunk oldest) {
     Futures.join(oldest.written);
+    if (!oldest.lists.isEmpty()) {
+      Futures.join(target.write(oldest.lists));
+    }
     acknowledged += oldest.records;
     progress.at(acknowledged, input.bytesRead());
   }

@@ -2,84 +2,174 @@ package dev.quoin.kv.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.Batch;
-import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.records.Index;
+import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.records.Row;
+import dev.quoin.kv.records.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.IntStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Loads the keys of tables, in the layout that the format test of kv-records pins. */
+/** Loads dumps of a table with a unique index, whose rows fill several chunks. */
 class IndexedRowsTest {
+  private static final int ROWS = 1_200;
+  private static final Index<String, String> MAIL = Index.unique("mail", String.class, it -> it);
+  private static final String ROWS_ONLY = "{shop}(\"users\")";
+
   @TempDir Path directory;
   private final CommandLineFixture kv = new CommandLineFixture();
-
-  private String run(Object... arguments) {
-    return kv.succeed(arguments, "--data", directory.resolve("store")).err();
-  }
+  private Path store;
+  private Path file;
 
   @BeforeEach
-  void createTables() {
-    run("put", "--readable", "{shop}(\"orders\", 1)", "ann");
-    run("put", "--readable", "{shop}(\"orders\", 2)", "bob");
-    run("put", "--readable", "{shop}(\"orders#indexes\")", "1\ncustomer 1 plain READY");
-    run("put", "--readable", "{shop}(\"orders/customer\", 1, \"ann\", 1)", "1");
-    run("put", "--readable", "{shop}(\"notes\", 1)", "text");
-    run("put", "--readable", "{shop}(\"notes#indexes\")", "1\nauthor 1 plain DROPPED");
+  void createTable() {
+    store = directory.resolve("store");
+    file = directory.resolve("dump.jsonl");
+    withTable(users ->
+        users.insertAll(
+            LongStream.range(0, ROWS).mapToObj(id -> new Row<>(id, "u" + id)).toList()));
+    dump("{shop}");
   }
 
-  /** Dumps a prefix, deletes a row of each table, and loads the dump. */
-  private Answer copy(String prefix, boolean isPiped) throws IOException {
-    Path file = directory.resolve("dump.jsonl");
-    run("dump", file, "--readable", "--prefix", prefix);
-    run("del", "--readable", "{shop}(\"orders\", 1)");
-    run("del", "--readable", "{shop}(\"notes\", 1)");
-    kv.withInput(Files.readString(file));
-    return kv.run(
-        "load", isPiped ? "-" : file, "--format", "json", "--data", directory.resolve("store"));
-  }
-
-  private int entries() {
-    return Integer.parseInt(
-        kv.succeed("count", "--data", directory.resolve("store")).out().strip());
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void rowsWithoutTheirEntriesAreRefused(boolean isPiped) throws IOException {
-    int before = entries();
-    Answer answer = copy("{shop}(\"orders\")", isPiped);
-    assertThat(answer.code()).isEqualTo(2);
-    assertThat(answer.err()).contains("table orders of shop", "putAll");
-    assertThat(entries()).isEqualTo(before - 2);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void wholeDumpLoadsOverItself(boolean isPiped) throws IOException {
-    // The list of indexes is then several chunks after the first row.
-    try (Kv store = EmbeddedKv.open(directory.resolve("store"))) {
-      Batch.Builder rows = Batch.builder();
-      IntStream.range(0, 2_000)
-          .forEach(i -> rows.put(Bytes.utf8("{shop}\2orders\0\2" + i + "\0"), Bytes.utf8("cy")));
-      store.keyspace("default").batch(rows.build());
+  private void withStore(Consumer<RecordStore> action) {
+    try (Kv opened = EmbeddedKv.open(store)) {
+      action.accept(RecordStore.of(opened, Kv.DEFAULT_KEYSPACE, "shop"));
     }
-    int before = entries();
-    assertThat(copy("{shop}", isPiped).err()).endsWith("acknowledged " + before + "\n");
-    assertThat(entries()).isEqualTo(before);
+  }
+
+  private void withTable(Consumer<Table<Long, String>> action) {
+    withStore(shop -> action.accept(shop.table("users", Long.class, Codec.utf8(), MAIL)));
+  }
+
+  private void dump(String prefix) {
+    kv.succeed("dump", file, "--readable", "--prefix", prefix, "--data", store);
+  }
+
+  private void load(Object... options) {
+    kv.succeed("load", file, options, "--data", store);
+  }
+
+  private void assertRefused() {
+    Answer answer = kv.run("load", file, "--data", store);
+    assertThat(answer.code()).isEqualTo(2);
+    assertThat(answer.err()).contains("table users of shop", "putAll", "Table.drop");
+  }
+
+  private void assertIndexed(long rows) {
+    withTable(users -> {
+      users.awaitIndexes(Duration.ofMinutes(1));
+      assertThat(users.by(MAIL).all().count()).isEqualTo(users.count()).isEqualTo(rows);
+      assertThat(users.verify()).isEmpty();
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{shop}", ROWS_ONLY})
+  void dumpIsRefusedOverATableThatHasChanged(String prefix) {
+    dump(prefix);
+    withTable(users -> {
+      users.put(1_000L, "moved");
+      users.insert(-1L, "u1000");
+    });
+
+    assertRefused();
+
+    assertIndexed(ROWS + 1);
+    withTable(users -> assertThat(users.get(1_000L)).contains("moved"));
   }
 
   @Test
-  void rowsOfATableWithoutIndexesLoad() throws IOException {
-    assertThat(copy("{shop}(\"notes\")", false).err()).isEqualTo("acknowledged 1\n");
+  void dumpIsRefusedIfItsListWouldHideTheNotesOfLaterRows() {
+    withStore(shop -> shop.table("users", Long.class, Codec.utf8()).insert(-1L, "noted"));
+
+    assertRefused();
+
+    assertIndexed(ROWS + 1);
+  }
+
+  @Test
+  void dumpLoadsOverItselfFromAFileAndAPipe() throws IOException {
+    load();
+    kv.withInput(Files.readString(file)).succeed("load", "-", "--format", "json", "--data", store);
+
+    assertIndexed(ROWS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 700, ROWS, ROWS + 1, ROWS + 700})
+  void loadIntoAnEmptyKeyspaceContinuesAfterAnyRecord(int written) throws IOException {
+    store = directory.resolve("other");
+    Path first = directory.resolve("first.jsonl");
+    Files.write(first, Files.readAllLines(file).subList(0, written));
+    kv.succeed("load", first, "--data", store);
+
+    // A load may have written more than it has acknowledged.
+    load("--skip", Math.max(0, written - 100));
+
+    assertIndexed(ROWS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{shop}", ROWS_ONLY})
+  void dumpLoadsIntoATableWhoseRowsWereAllDeleted(String prefix) {
+    dump(prefix);
+    List<Runnable> deletions =
+        List.of(
+            () -> withTable(users -> users.byKey().all().deleteAll()),
+            () ->
+                withStore(shop ->
+                    shop.table("users", Long.class, Codec.utf8()).byKey().all().deleteAll()),
+            () -> kv.succeed("del", "--readable", "--prefix", ROWS_ONLY, "--yes", "--data", store));
+    for (Runnable deletion : deletions) {
+      withTable(users -> users.insert(-1L, "later"));
+      deletion.run();
+
+      load();
+
+      assertIndexed(ROWS);
+    }
+  }
+
+  @Test
+  void listIsNotWrittenAfterAnEarlierRecordHasFailed() throws IOException {
+    store = directory.resolve("other");
+    // A record that expires makes each record of its chunk a separate put, as in a cluster.
+    String oversized =
+        "{\"key\":\"%s\",\"value\":\"\",\"expires\":\"2999-01-01T00:00:00Z\"}"
+            .formatted("x".repeat(2_000));
+    List<String> lines = Files.readAllLines(file);
+    Path broken =
+        Files.write(
+            directory.resolve("broken.jsonl"), List.of(oversized, lines.get(1), lines.get(ROWS)));
+    assertThat(kv.run("load", broken, "--data", store).code()).isNotZero();
+
+    load();
+
+    assertIndexed(ROWS);
+  }
+
+  @Test
+  void rowsOfATableWithoutIndexesReplaceTheStoredOnes() {
+    withTable(users -> users.dropIndex("mail", 1));
+    dump("{shop}");
+    withTable(users -> users.put(1L, "moved"));
+
+    load();
+
+    withTable(users -> assertThat(users.get(1L)).contains("u1"));
   }
 }
