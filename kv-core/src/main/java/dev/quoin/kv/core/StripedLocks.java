@@ -4,6 +4,9 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.concurrent.Turns;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -17,6 +20,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>There are many stripes, so that a commit seldom finds another key's write {@linkplain
  * PendingSyncs pending} in its own. Adjacent ones share a lock, because a snapshot must take all
  * locks, and a writer holds one only briefly.
+ *
+ * <p>Virtual threads can be numerous, and each waiter that gives up has the JDK search the lock's
+ * whole queue. They therefore take {@link Turns} at waiting in it. That also keeps the wait short
+ * for a thread that already holds a lock, and for background work such as a lease's renewal.
  */
 final class StripedLocks {
   static final int STRIPES = 1024;
@@ -39,6 +46,12 @@ final class StripedLocks {
   private final BitSet all = new BitSet(STRIPES);
 
   /**
+   * By lock. Callers that need all locks have a queue of their own, or a burst of them would delay
+   * every write to the keys of the first lock.
+   */
+  private final Turns<Object> virtualWaiters = new Turns<>(1);
+
+  /**
    * Creates the locks. If writers hold them while they wait for each other's commit, each stripe
    * has its own.
    */
@@ -57,7 +70,7 @@ final class StripedLocks {
    */
   ReentrantLock lock(int stripe, long nanos) {
     ReentrantLock lock = locks[stripe >> shift];
-    acquire(lock, nanos);
+    acquire(lock, lock, nanos);
     return lock;
   }
 
@@ -100,7 +113,7 @@ final class StripedLocks {
     try {
       for (; next >= 0; next = nextLock(stripes, next + 1)) {
         if (!locks[next].tryLock()) {
-          acquire(locks[next], deadline.remainingNanos());
+          acquire(locks[next], stripes.equals(all) ? this : locks[next], deadline.remainingNanos());
         }
       }
     } catch (RuntimeException | Error e) {
@@ -122,12 +135,16 @@ final class StripedLocks {
     return stripes.nextSetBit(from << shift) >> shift;
   }
 
-  private static void acquire(ReentrantLock lock, long nanos) {
+  private void acquire(ReentrantLock lock, Object queue, long nanos) {
     if (lock.tryLock()) {
       return;
     }
     try {
-      if (!lock.tryLock(nanos, TimeUnit.NANOSECONDS)) {
+      boolean isLocked =
+          Thread.currentThread().isVirtual() && !holdsAny()
+              ? tryLockInTurn(lock, queue, nanos)
+              : lock.tryLock(nanos, TimeUnit.NANOSECONDS);
+      if (!isLocked) {
         throw KvException.notApplied(
             ErrorCode.DEADLINE_EXCEEDED,
             "timed out waiting for a key that another write has locked");
@@ -138,6 +155,25 @@ final class StripedLocks {
           ErrorCode.CANCELLED,
           "interrupted while waiting for a key that another write has locked",
           e);
+    }
+  }
+
+  private boolean holdsAny() {
+    for (ReentrantLock lock : locks) {
+      if (lock.isHeldByCurrentThread()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean tryLockInTurn(ReentrantLock lock, Object queue, long nanos)
+      throws InterruptedException {
+    Clock realTime = Platform.system().clock(); // as in the lock's own wait
+    long began = realTime.nanos();
+    try (var turn = virtualWaiters.enter(queue)) {
+      return turn.await(nanos)
+          && lock.tryLock(nanos - (realTime.nanos() - began), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -1,11 +1,10 @@
 package dev.quoin.kv.internal.transaction;
 
+import dev.quoin.kv.internal.concurrent.Turns;
 import dev.quoin.kv.spi.message.Check;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,63 +30,48 @@ final class ConflictQueues {
     }
   }
 
-  private final Map<Target, Deque<Turn>> queues = new HashMap<>();
+  /** A thread in the queue of a target. */
+  private record Member(Target target, Thread thread) {}
+
+  private final Turns<Target> turns = new Turns<>(1);
+  private final Set<Member> members = ConcurrentHashMap.newKeySet();
 
   /** A position in a queue. A transaction has at most one at a time, which prevents deadlock. */
   final class Turn implements AutoCloseable {
-    private final Target target;
-    private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final Thread thread = Thread.currentThread();
+    private final Member member;
 
-    private Turn(Target target) {
-      this.target = target;
+    /** Null for a nested transaction, which must not wait for the enclosing one on its thread. */
+    private Turns<Target>.@Nullable Turn queued;
+
+    private Turn(Member member) {
+      this.member = member;
     }
 
     /** Returns a future that completes when all earlier transactions have left the queue. */
-    CompletableFuture<Void> ready() {
-      return ready;
+    CompletableFuture<?> ready() {
+      return queued == null ? CompletableFuture.completedFuture(true) : queued.ready();
     }
 
     boolean isAt(Check conflict) {
-      return target.equals(Target.of(conflict));
+      return member.target.equals(Target.of(conflict));
     }
 
     /** Leaves the queue, from any position, and wakes the transaction at its head. */
     @Override
     public void close() {
-      Turn next = leave(this);
-      if (next != null) {
-        next.ready.complete(null);
+      if (queued != null) {
+        queued.close();
+        members.remove(member);
       }
     }
   }
 
   /** Joins the queue for the key or range of a failed check. */
   Turn enter(Check conflict) {
-    Turn turn = new Turn(Target.of(conflict));
-    boolean isFirst;
-    synchronized (queues) {
-      Deque<Turn> queue = queues.computeIfAbsent(turn.target, none -> new ArrayDeque<>());
-      queue.add(turn);
-      // A nested transaction must not wait for the enclosing one on the same thread.
-      isFirst = queue.stream().anyMatch(each -> each != turn && each.thread == turn.thread);
-      isFirst |= queue.size() == 1;
-    }
-    if (isFirst) {
-      turn.ready.complete(null);
+    Turn turn = new Turn(new Member(Target.of(conflict), Thread.currentThread()));
+    if (members.add(turn.member)) {
+      turn.queued = turns.enter(turn.member.target);
     }
     return turn;
-  }
-
-  /** Removes a turn and returns the new head of its queue, or null if the queue is empty. */
-  private @Nullable Turn leave(Turn turn) {
-    synchronized (queues) {
-      Deque<Turn> queue = queues.getOrDefault(turn.target, new ArrayDeque<>());
-      queue.remove(turn);
-      if (queue.isEmpty()) {
-        queues.remove(turn.target);
-      }
-      return queue.peek();
-    }
   }
 }

@@ -22,6 +22,24 @@ class ConflictQueuesTest {
   }
 
   @Test
+  void nestedTransactionNeitherWaitsForTheEnclosingOneNorEndsItsTurn() {
+    ConflictQueues.Turn outer = queues.enter(READ);
+    ConflictQueues.Turn other = enterOnNewThread(READ);
+
+    for (int i = 0; i < 2; i++) {
+      try (ConflictQueues.Turn nested = queues.enter(READ)) {
+        assertThat(nested.ready()).isDone();
+      }
+    }
+    assertThat(other.ready()).isNotDone();
+
+    outer.close();
+
+    assertThat(other.ready()).isDone();
+    assertThat(queues.enter(READ).ready()).isNotDone();
+  }
+
+  @Test
   void decrementsTakeTurnsWithEachOtherButNotWithAReaderOfTheCounter() {
     ConflictQueues.Turn reader = enterOnNewThread(READ);
     ConflictQueues.Turn secondReader = enterOnNewThread(READ);
