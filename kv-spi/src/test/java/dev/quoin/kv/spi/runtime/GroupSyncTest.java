@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -15,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -170,6 +174,112 @@ class GroupSyncTest {
     leader.get();
     assertThat(interrupted.get()).isTrue();
     assertThat(group.synced()).isEqualTo(position);
+  }
+
+  private static void onVirtualThread(Runnable task) {
+    CompletableFuture.runAsync(task, Thread::startVirtualThread).join();
+  }
+
+  @Test
+  void virtualThreadsLeaveTheirCarriersDuringASlowSyncAndShareTheNext() throws Exception {
+    CountDownLatch syncStarted = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
+    List<Boolean> onVirtualThread = new CopyOnWriteArrayList<>();
+    GroupSync group =
+        new GroupSync(
+            written::get,
+            waiting -> {
+              long reached = written.get();
+              onVirtualThread.add(Thread.currentThread().isVirtual());
+              syncStarted.countDown();
+              await(release);
+              return reached;
+            },
+            0);
+    Runnable write = () -> group.syncTo(written.incrementAndGet());
+    List<Thread> writers = new ArrayList<>(List.of(Thread.startVirtualThread(write)));
+    syncStarted.await();
+    for (int i = 0; i < 1_000; i++) {
+      writers.add(Thread.startVirtualThread(write));
+    }
+    while (!writers.stream().allMatch(it -> it.getState() == Thread.State.TIMED_WAITING)) {
+      Thread.sleep(1);
+    }
+
+    release.countDown();
+    for (Thread writer : writers) {
+      writer.join();
+    }
+
+    assertThat(group.synced()).isEqualTo(1_001);
+    assertThat(onVirtualThread).containsExactly(false, false);
+  }
+
+  /** Returns how many of its syncs a lone virtual thread performs itself. */
+  private int ownSyncs(int writes, Duration eachTakes) {
+    GroupSync group =
+        new GroupSync(
+            written::get,
+            waiting -> {
+              syncs.addAndGet(Thread.currentThread().isVirtual() ? 1 : 0);
+              long end = System.nanoTime() + eachTakes.toNanos();
+              while (end - System.nanoTime() > 0) {
+                LockSupport.parkNanos(end - System.nanoTime());
+              }
+              return written.get();
+            },
+            0);
+    onVirtualThread(() -> {
+      for (int i = 0; i < writes; i++) {
+        group.syncTo(written.incrementAndGet());
+      }
+    });
+    return syncs.get();
+  }
+
+  @Test
+  void loneVirtualThreadPerformsMostQuickSyncsItselfButLooksForCompany() {
+    assertThat(ownSyncs(10_000, Duration.ZERO)).isBetween(5_000, 9_950);
+  }
+
+  @Test
+  void loneVirtualThreadPerformsNoSlowSyncItself() {
+    assertThat(ownSyncs(5, Duration.ofMillis(3))).isZero();
+  }
+
+  @Test
+  void failureOfABackgroundSyncReachesTheVirtualThread() {
+    GroupSync group =
+        new GroupSync(
+            written::get,
+            waiting -> {
+              throw KvException.notApplied(ErrorCode.IO_ERROR, "the device is gone");
+            },
+            0);
+
+    onVirtualThread(
+        () -> assertThatThrownBy(() -> group.syncTo(1)).satisfies(GroupSyncTest::assertInDoubt));
+  }
+
+  @Test
+  void lackOfMemoryReachesTheVirtualThreadAndLeavesTheDeviceUsable() {
+    GroupSync group =
+        new GroupSync(
+            written::get,
+            waiting -> {
+              if (written.get() == 0) {
+                throw new OutOfMemoryError("test");
+              }
+              return written.get();
+            },
+            0);
+
+    onVirtualThread(() -> {
+      assertThatThrownBy(() -> group.syncTo(1)).isInstanceOf(OutOfMemoryError.class);
+      group.syncTo(written.incrementAndGet());
+    });
+
+    assertThat(group.synced()).isEqualTo(1);
   }
 
   private static void assertInDoubt(Throwable e) {
