@@ -266,14 +266,14 @@ final class LockedView implements WriteView {
   }
 
   @Override
-  public Result.Measured measure(int number, KeyRange range) {
+  public Result.Measured measure(int number, KeyRange range, long maxCount) {
     if (number == KeyspaceDirectory.ABSENT) {
       return new Result.Measured(0, 0);
     }
     long count = 0;
     long digest = 0;
     try (Cursor cursor = store.engine.scan(keyspace(number).table(), ScanRange.forward(range))) {
-      while (cursor.next()) {
+      while (count <= maxCount && cursor.next()) {
         ValueHeader header = decode(number, cursor.key(), cursor.value());
         if (!hasExpired(number, header)) {
           count++;

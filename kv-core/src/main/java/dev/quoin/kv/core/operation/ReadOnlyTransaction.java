@@ -107,7 +107,7 @@ public record ReadOnlyTransaction(TransactOperation operation) implements Compou
     }
 
     @Override
-    public Result.Measured measure(int keyspace, KeyRange range) {
+    public Result.Measured measure(int keyspace, KeyRange range, long maxCount) {
       KeyspaceReader reader = readers.apply(keyspace);
       return reader == null || range.isEmpty()
           ? new Result.Measured(0, 0)

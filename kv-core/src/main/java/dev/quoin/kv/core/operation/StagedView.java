@@ -110,8 +110,8 @@ final class StagedView implements WriteView {
 
   /** Ignores staged changes, because only checks read ranges and they run before the steps. */
   @Override
-  public Result.Measured measure(int keyspace, KeyRange range) {
-    return delegate.measure(keyspace, range);
+  public Result.Measured measure(int keyspace, KeyRange range, long maxCount) {
+    return delegate.measure(keyspace, range, maxCount);
   }
 
   @Override

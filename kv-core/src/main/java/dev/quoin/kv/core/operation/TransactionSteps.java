@@ -123,11 +123,12 @@ public final class TransactionSteps {
     if (range.onlyLocks()) {
       return true;
     }
-    Result.Measured found = view.measure(range.keyspace(), range.range());
     if (range.count() == Precondition.OfRange.MEASURED) {
-      measured.add(found);
+      measured.add(view.measure(range.keyspace(), range.range(), Long.MAX_VALUE));
       return true;
     }
+    // Each waiter for a lock checks whether the queue is empty, however long that is.
+    Result.Measured found = view.measure(range.keyspace(), range.range(), range.count());
     return found.equals(new Result.Measured(range.count(), range.digest())) != range.isNegated();
   }
 }

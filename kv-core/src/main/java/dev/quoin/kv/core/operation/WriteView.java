@@ -93,8 +93,11 @@ public interface WriteView {
   /** Returns the keys of a range in order, including those of expired entries. */
   Keys keys(int keyspace, KeyRange range);
 
-  /** Returns the count and digest of the unexpired entries in a range. */
-  Result.Measured measure(int keyspace, KeyRange range);
+  /**
+   * Returns the count and digest of the unexpired entries in a range. It may stop once it has found
+   * more than {@code maxCount}.
+   */
+  Result.Measured measure(int keyspace, KeyRange range, long maxCount);
 
   /** A cursor over the keys of a range. Not thread-safe. */
   interface Keys extends AutoCloseable {

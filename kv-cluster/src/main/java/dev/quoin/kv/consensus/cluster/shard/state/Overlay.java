@@ -379,14 +379,14 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
   }
 
   @Override
-  public Result.Measured measure(int keyspace, KeyRange range) {
+  public Result.Measured measure(int keyspace, KeyRange range, long maxCount) {
     if (!tables.has(keyspace) && pending(keyspace) == null) {
       return new Result.Measured(0, 0);
     }
     long count = 0;
     long digest = 0;
     try (MergedKeys keys = keys(keyspace, range)) {
-      while (keys.next()) {
+      while (count <= maxCount && keys.next()) {
         if (!keys.isExpired()) {
           count++;
           digest += Check.digest(keys.key(), keys.version);
