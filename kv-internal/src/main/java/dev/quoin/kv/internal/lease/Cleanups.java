@@ -2,9 +2,12 @@ package dev.quoin.kv.internal.lease;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.concurrent.InsertionOrderedSet;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
+import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,7 +44,12 @@ final class Cleanups {
 
   private final RunningLease lease;
   private final BackgroundTask retries;
-  private final Queue<Pending> pending = new ConcurrentLinkedQueue<>();
+  private final Set<Pending> pending = new InsertionOrderedSet<>();
+
+  /** Those of the pending removals that wait only for room among the retries in flight. */
+  private final Queue<Pending> due = new ConcurrentLinkedQueue<>();
+
+  private final SerialTask starts = new SerialTask(this::startWhileRoom);
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /** When {@link #retries} first saw that the lease has ended. Only that task uses it. */
@@ -88,10 +96,23 @@ final class Cleanups {
       endedNanos = now;
     }
     if (endedNanos != null && now - endedNanos > lease.time().toNanos()) {
-      pending.clear();
+      pending.forEach(pending::remove);
     }
-    for (Pending each : pending.toArray(Pending[]::new)) {
-      if (now - each.dueNanos() >= 0 && inFlight.get() < MAX_IN_FLIGHT && pending.remove(each)) {
+    due.clear();
+    pending.stream().filter(each -> now - each.dueNanos() >= 0).forEach(due::add);
+    starts.run();
+    if (!pending.isEmpty()) {
+      retries.request();
+    }
+  }
+
+  /** A removal that succeeds starts the next, so that a long backlog is gone soon. */
+  private void startWhileRoom() {
+    while (inFlight.get() < MAX_IN_FLIGHT) {
+      Pending each = due.poll();
+      if (each == null) {
+        return;
+      } else if (pending.remove(each)) {
         inFlight.incrementAndGet();
         var _ =
             CompletableFuture.completedFuture(RETRY_TIMEOUT)
@@ -101,11 +122,11 @@ final class Cleanups {
                   if (failure != null || !isComplete) {
                     repeat(each, failure);
                   }
+                  if (failure == null) {
+                    starts.run();
+                  }
                 });
       }
-    }
-    if (!pending.isEmpty()) {
-      retries.request();
     }
   }
 

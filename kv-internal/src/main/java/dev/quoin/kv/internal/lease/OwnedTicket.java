@@ -41,7 +41,7 @@ abstract sealed class OwnedTicket permits AppendedTicket, SequencedTicket {
       boolean holds,
       WaitDeadline deadline,
       Function<StoreLeases.Attached, OwnedTicket> constructor) {
-    OwnedTicket written;
+    OwnedTicket written = null;
     try {
       StoreLeases.Attached attached = store.attach(queue.keyspace(), write, deadline);
       if (attached == null) {
@@ -51,8 +51,11 @@ abstract sealed class OwnedTicket permits AppendedTicket, SequencedTicket {
       if (holds && attached.done().failedCheck() == Response.Transacted.SUCCEEDED) {
         written.holdIfAlive();
       }
-      attached.shard().tickets().add(written);
+      attached.shard().track(written);
     } catch (RuntimeException | Error e) {
+      if (written != null) {
+        written.untrack();
+      }
       if (!RunningLease.isNotApplied(e)) {
         RunningLease.undo(() -> store.abandon(write.key(), write.id()));
       }
@@ -65,6 +68,7 @@ abstract sealed class OwnedTicket permits AppendedTicket, SequencedTicket {
   /** Marks the ticket as a holder, unless its lease may have expired, as after a slow response. */
   final void holdIfAlive() {
     isHeld = shard.leftNanos(queue.lease().nanos()) > 0;
+    shard.countIfHeld(this);
   }
 
   Bytes key() {
@@ -83,15 +87,32 @@ abstract sealed class OwnedTicket permits AppendedTicket, SequencedTicket {
 
   /** Returns whether the lease still renews this ticket. */
   boolean isTracked() {
-    return shard.tickets().contains(this);
+    return shard.isTracked(this);
   }
 
   /** Stops tracking the ticket and wakes its waiter. Returns false if it was already untracked. */
   boolean untrack() {
-    boolean wasTracked = shard.tickets().remove(this);
+    boolean wasTracked = stopWaiting();
+    makeWay();
+    return wasTracked;
+  }
+
+  private boolean stopWaiting() {
+    boolean wasTracked = shard.untrack(this);
     queue.lease().wake(this);
     return wasTracked;
   }
+
+  /** Waits, without any request, while tickets of the same lease keep this one from a permit. */
+  void awaitOwnTickets(WaitDeadline deadline) {}
+
+  /** Returns whether other waiters of the same lease are known to be ahead of this ticket. */
+  boolean waitsInMemory() {
+    return false;
+  }
+
+  /** Wakes the tickets of the same lease that wait for this one. Idempotent. */
+  void makeWay() {}
 
   /**
    * Reads this ticket's entry, followed by those ahead of it, nearest first. Those beyond the
@@ -112,9 +133,14 @@ abstract sealed class OwnedTicket permits AppendedTicket, SequencedTicket {
    * continues in the background if it fails.
    */
   void release(Duration wait) {
-    if (untrack()) {
+    if (stopWaiting()) {
       isHeld = false;
-      shard.cleanUp(key, Action.RELEASE, queue.lease().nanos(), wait);
+      try {
+        shard.cleanUp(key, Action.RELEASE, queue.lease().nanos(), wait);
+      } finally {
+        // Only now, or the next ticket would still find this one, and have to watch it.
+        makeWay();
+      }
     }
   }
 }

@@ -65,7 +65,7 @@ final class RemovalWatch {
           start == null
               ? deadline.limit(queue.keyspace()).watch(range)
               : start.watches().apply(range)) {
-        lease.waitsOn(waiter, watch);
+        lease.waitsOn(waiter, watch::close);
         boolean isRemoved =
             start == null && deadline.limit(queue.keyspace()).getAll(keys).size() < keys.size();
         while (!isRemoved && waiter.isTracked() && !lease.hasEnded()) {

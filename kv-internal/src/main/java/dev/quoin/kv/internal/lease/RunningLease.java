@@ -11,7 +11,6 @@ import dev.quoin.kv.Lease;
 import dev.quoin.kv.Lock;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Semaphore;
-import dev.quoin.kv.Watch;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.event.ListenerGuard;
@@ -32,7 +31,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,13 +59,13 @@ public final class RunningLease implements Lease {
   private final Kv kv;
   private final StoreLeases store;
   private final Platform platform;
-  private final Consumer<Duration> pause;
+  private final TransactionalStore waits;
   private final Duration time;
   private final Cleanups cleanups;
   private final Map<ShardLease.RecordId, ShardLease> records = new ConcurrentHashMap<>();
 
   /** In the order of arrival, so that a simulation wakes them in the same order in each run. */
-  private final Map<OwnedTicket, Watch> waiters =
+  private final Map<OwnedTicket, Runnable> waiters =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
   /** The description of the queue of each open hold, to explain a timeout. */
@@ -89,7 +87,7 @@ public final class RunningLease implements Lease {
   private RunningLease(Kv kv, TransactionalStore store, Platform platform, Duration time) {
     this.kv = kv;
     this.platform = platform;
-    this.pause = store::pause;
+    this.waits = store;
     this.time = time;
     this.restarts =
         new BackgroundTask(
@@ -129,7 +127,7 @@ public final class RunningLease implements Lease {
   }
 
   WaitDeadline newDeadline(Duration timeout, Duration grace) {
-    return new WaitDeadline(platform, pause, timeout, grace, holds::containsValue);
+    return new WaitDeadline(platform, waits, timeout, grace, holds::containsValue);
   }
 
   void holdOpened(OwnedTicket handle, String description) {
@@ -378,15 +376,15 @@ public final class RunningLease implements Lease {
     var _ = lost.thenRun(notification::request);
   }
 
-  /** Registers the watch that a waiter blocks on, so that {@link #wake} can close it. */
-  void waitsOn(OwnedTicket handle, Watch watch) {
-    waiters.put(handle, watch);
+  /** Registers how {@link #wake} ends the wait of a ticket. */
+  void waitsOn(OwnedTicket handle, Runnable waker) {
+    waiters.put(handle, waker);
   }
 
   void wake(OwnedTicket handle) {
-    Watch watch = waiters.remove(handle);
-    if (watch != null) {
-      watch.close();
+    Runnable waker = waiters.remove(handle);
+    if (waker != null) {
+      waker.run();
     }
   }
 

@@ -5,9 +5,11 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.message.Check;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -39,17 +41,29 @@ final class SequencedTicket extends OwnedTicket {
   /** The index of the check that the queue has no counter. */
   private static final int COUNTER_CHECK = 0;
 
+  /**
+   * How long the ticket that is next after those of its own lease waits for them in memory. It then
+   * watches the store, which also reports a broken lock or a closed client.
+   */
+  private static final Duration LOCAL_WAIT = Duration.ofMillis(100);
+
   private final boolean hasCounter;
   private final long sentNanos;
 
   /** Contains this ticket and all that are ahead of it. Only the waiting thread uses it. */
   private KeyRange span;
 
+  private final LocalQueues.Place place;
+
   private SequencedTicket(TicketQueue queue, Bytes key, StoreLeases.Attached attached) {
     super(queue, attached.shard(), key, attached.firstNumber());
     this.hasCounter = attached.done().failedCheck() == COUNTER_CHECK;
     this.span = queue.extent();
     this.sentNanos = attached.sentNanos();
+    this.place = shard.localQueues().add(queue, key, token());
+    if (hasCounter || queue.isEntrance()) {
+      place.wake(); // it does not wait in the order of the versions
+    }
   }
 
   /** Joins a queue, directly as a holder if it is empty. */
@@ -79,13 +93,45 @@ final class SequencedTicket extends OwnedTicket {
   }
 
   @Override
+  void awaitOwnTickets(WaitDeadline deadline) {
+    if (place.front.isDone()) {
+      return;
+    }
+    RunningLease lease = queue.lease();
+    lease.waitsOn(this, place::wake);
+    try {
+      while (isTracked() && !lease.hasEnded() && !place.next.isDone()) {
+        deadline.await(queue.description(), place.next, null);
+      }
+      if (isTracked() && !lease.hasEnded() && !place.front.isDone()) {
+        deadline.await(queue.description(), place.front, LOCAL_WAIT);
+      }
+    } finally {
+      lease.wake(this);
+    }
+  }
+
+  @Override
+  boolean waitsInMemory() {
+    return !place.next.isDone();
+  }
+
+  @Override
+  void makeWay() {
+    place.leave();
+  }
+
+  @Override
   List<Entry> readAhead(WaitDeadline deadline) {
     if (hasCounter) {
       return leaveToAppend();
     } else if (shard.wasRevivedAfter(sentNanos)) {
       return List.of();
     }
-    List<Entry> found = queue.read(Scan.range(span), deadline);
+    long arrivals = place.arrivals();
+    List<Bytes> known = place.keysToCheck();
+    List<Entry> found =
+        known == null ? queue.read(Scan.range(span), deadline) : check(known, deadline);
     Entry own = found.stream().filter(each -> each.key().equals(key())).findAny().orElse(null);
     if (own == null) {
       return List.of();
@@ -96,11 +142,15 @@ final class SequencedTicket extends OwnedTicket {
     if (ahead.size() >= queue.permits()) {
       if (!shard.hasOneRoute(queue.prefix(), deadline)) {
         Objects.requireNonNull(queue.lease().store()).setQueuesSpanShards(true);
+        place.orderByKey();
         // The queue spans shards, whose versions are not comparable, so the caller must join again
         // with an AppendedTicket. An entrance cannot, because appending is what it guards. It is
         // ordered by key instead. Clock skew may then admit two callers, which is safe because each
         // appends with a compare-and-set.
         return queue.isEntrance() ? queue.readUpTo(key(), deadline) : leaveToAppend();
+      }
+      if (known == null && span.equals(queue.extent())) {
+        share(found, arrivals);
       }
       ahead.removeIf(each -> !precedes(each, own));
     }
@@ -116,6 +166,25 @@ final class SequencedTicket extends OwnedTicket {
             .thenComparing(Entry::version, Comparator.reverseOrder()));
     ahead.add(0, own);
     return ahead;
+  }
+
+  /** Returns those of some tickets that still exist, in the order of their keys. */
+  private List<Entry> check(List<Bytes> keys, WaitDeadline deadline) {
+    Map<Bytes, Entry> found = deadline.limit(queue.keyspace()).getAll(keys);
+    place.forget(keys.stream().filter(key -> !found.containsKey(key)).toList());
+    return found.values().stream().sorted(Comparator.comparing(Entry::key)).toList();
+  }
+
+  /** Passes on what a read of the whole queue has found to the lease's other tickets in it. */
+  private void share(List<Entry> all, long arrivals) {
+    if (all.stream().anyMatch(each -> !isSequenced(each) && !Ticket.isHolder(each.value()))) {
+      place.orderByKey();
+    } else if (place.hasCompany()) {
+      Comparator<Entry> order =
+          Comparator.comparing((Entry each) -> !Ticket.isHolder(each.value()))
+              .thenComparing(Entry::version);
+      place.share(all.stream().sorted(order).map(Entry::key).toList(), arrivals);
+    }
   }
 
   /**

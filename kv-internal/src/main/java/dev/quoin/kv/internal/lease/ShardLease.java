@@ -50,6 +50,11 @@ final class ShardLease {
 
   private final Set<Bytes> values = ConcurrentHashMap.newKeySet();
   private final Set<OwnedTicket> tickets = new InsertionOrderedSet<>();
+
+  /** Those of the tickets that are holders, since every check of the lease asks for them. */
+  private final Set<OwnedTicket> holders = ConcurrentHashMap.newKeySet();
+
+  private final LocalQueues localQueues = new LocalQueues();
   private final RemovalWatch removals;
   private volatile String lossReason;
 
@@ -96,8 +101,29 @@ final class ShardLease {
     return removals;
   }
 
-  Set<OwnedTicket> tickets() {
-    return tickets;
+  LocalQueues localQueues() {
+    return localQueues;
+  }
+
+  synchronized void track(OwnedTicket ticket) {
+    tickets.add(ticket);
+    countIfHeld(ticket);
+  }
+
+  synchronized void countIfHeld(OwnedTicket ticket) {
+    if (ticket.isHeld() && isTracked(ticket)) {
+      holders.add(ticket);
+    }
+  }
+
+  boolean isTracked(OwnedTicket ticket) {
+    return tickets.contains(ticket);
+  }
+
+  /** Returns false if the ticket was not tracked. */
+  synchronized boolean untrack(OwnedTicket ticket) {
+    holders.remove(ticket);
+    return tickets.remove(ticket);
   }
 
   /**
@@ -176,7 +202,7 @@ final class ShardLease {
 
   /** Returns whether this record backs a held lock, permit or leadership. */
   boolean isHeld() {
-    return tickets.stream().anyMatch(OwnedTicket::isHeld);
+    return !holders.isEmpty();
   }
 
   /** Renews the record. The future fails if the outcome is unknown. */
@@ -202,7 +228,8 @@ final class ShardLease {
 
   /** Checks that the tickets still exist: an operator may break a lock by deleting its ticket. */
   private CompletableFuture<RenewalResult> checkTickets(Duration timeout) {
-    List<OwnedTicket> expected = List.copyOf(tickets);
+    // The others may be very many, and each is read when its turn comes.
+    List<OwnedTicket> expected = tickets.stream().filter(each -> !each.waitsInMemory()).toList();
     if (expected.isEmpty()) {
       return CompletableFuture.completedFuture(RenewalResult.RENEWED);
     }

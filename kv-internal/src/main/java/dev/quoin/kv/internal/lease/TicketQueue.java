@@ -295,6 +295,9 @@ final class TicketQueue {
   /** Waits until the ticket is a holder. Returns false if it has left the queue instead. */
   private boolean awaitPermit(OwnedTicket handle, boolean waits, WaitDeadline deadline) {
     try {
+      if (waits && !handle.isHeld()) {
+        handle.awaitOwnTickets(deadline);
+      }
       while (!handle.isHeld()) {
         lease.checkValid();
         RemovalWatch.Wait wait = handle.shard.removals().prepare(handle);

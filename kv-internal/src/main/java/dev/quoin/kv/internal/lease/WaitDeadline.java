@@ -4,12 +4,14 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.concurrent.Backoff;
+import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The deadline and backoff of a caller that is waiting in a queue. Not thread-safe. */
 final class WaitDeadline {
@@ -21,7 +23,7 @@ final class WaitDeadline {
   static final Duration GRACE = Duration.ofSeconds(1);
 
   private final Platform platform;
-  private final Consumer<Duration> pause;
+  private final TransactionalStore waits;
   private final Duration timeout;
   private final long end;
   private final Duration grace;
@@ -31,14 +33,14 @@ final class WaitDeadline {
 
   WaitDeadline(
       Platform platform,
-      Consumer<Duration> pause,
+      TransactionalStore waits,
       Duration timeout,
       Duration grace,
       Predicate<String> isOwn) {
     this.isOwn = isOwn;
     this.grace = grace;
     this.platform = platform;
-    this.pause = pause;
+    this.waits = waits;
     this.timeout = timeout;
     this.end = platform.clock().nanos() + Arguments.nanos(timeout);
   }
@@ -95,7 +97,18 @@ final class WaitDeadline {
     long left = left(description).toNanos();
 
     long nanos = new Backoff(FIRST_PAUSE, MAX_PAUSE, platform.random()).pauseNanos(failures + 1);
-    pause.accept(Duration.ofNanos(Math.min(nanos, left)));
+    waits.pause(Duration.ofNanos(Math.min(nanos, left)));
+    checkNotInterrupted(description);
+  }
+
+  /** Waits for an event, until the timeout or for {@code atMost}. Throws like {@link #pause}. */
+  void await(String description, CompletableFuture<?> event, @Nullable Duration atMost) {
+    Duration left = left(description);
+    waits.await(event, atMost != null && atMost.compareTo(left) < 0 ? atMost : left);
+    checkNotInterrupted(description);
+  }
+
+  private static void checkNotInterrupted(String description) {
     if (Thread.currentThread().isInterrupted()) {
       throw KvException.notApplied(
           ErrorCode.CANCELLED,

@@ -1,0 +1,204 @@
+package dev.quoin.kv.core.lease;
+
+import static dev.quoin.kv.core.lease.LeaseFixture.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.core.Internals;
+import dev.quoin.kv.internal.lease.Leases;
+import dev.quoin.kv.tck.Awaits;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Many threads of one lease wait for the same lock or semaphore. */
+class LongQueueTest {
+  @TempDir private Path directory;
+  private LeaseFixture fixture;
+  private Keyspace tickets;
+  private final AtomicInteger entriesRead = new AtomicInteger();
+  private final Queue<Object> results = new ConcurrentLinkedQueue<>();
+  private final List<Thread> threads = new ArrayList<>();
+
+  @BeforeEach
+  void open() {
+    fixture = new LeaseFixture(directory);
+    tickets = fixture.kv.keyspace(Leases.KEYSPACE);
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  /** Returns a view that counts the entries that it and its keyspaces return. */
+  private <T> T counting(Class<T> type, T target) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              try {
+                Object result = method.invoke(target, arguments);
+                entriesRead.addAndGet(
+                    result instanceof Page page
+                        ? page.entries().size()
+                        : result instanceof Map<?, ?> found ? found.size() : 0);
+                return result instanceof Keyspace view ? counting(Keyspace.class, view) : result;
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+
+  /** Starts a thread that records its name while it is a holder, and returns once it waits. */
+  private Thread waiter(Object name, Supplier<Hold> acquire) throws Exception {
+    long before = tickets.count(KeyRange.all());
+    Thread thread =
+        Thread.startVirtualThread(() -> {
+          try (Hold _ = acquire.get()) {
+            results.add(name);
+          } catch (KvException e) {
+            results.add(e.code());
+          }
+        });
+    threads.add(thread);
+    Awaits.until(() ->
+        tickets.count(KeyRange.all()) > before
+            && (thread.getState() == Thread.State.WAITING
+                || thread.getState() == Thread.State.TIMED_WAITING));
+    return thread;
+  }
+
+  /** Runs the store's background work, without letting any lease or timeout run out. */
+  private void awaitAll() throws Exception {
+    Awaits.until(() -> {
+      fixture.time.advance(Duration.ofMillis(1));
+      return threads.stream().noneMatch(Thread::isAlive);
+    });
+  }
+
+  @Test
+  void turnReadsAFewEntriesHoweverLongTheQueueIs() throws Exception {
+    int waiters = 300;
+    Lease lease =
+        Leases.begin(
+            counting(Kv.class, fixture.kv),
+            Internals.transactions(fixture.kv),
+            fixture.time.platform(),
+            TIMEOUT);
+    Hold first = lease.lock("billing").lock(TIMEOUT);
+    for (int i = 0; i < waiters; i++) {
+      waiter(i, () -> lease.lock("billing").lock(TIMEOUT));
+    }
+
+    first.close();
+    awaitAll();
+
+    assertThat(results).containsExactlyElementsOf(IntStream.range(0, waiters).boxed().toList());
+    assertThat(entriesRead.get()).isBetween(waiters, 10 * waiters);
+    assertThat(tickets.count(KeyRange.all())).isZero();
+  }
+
+  @Test
+  void waitersOfSeveralLeasesAreServedInTheOrderOfArrival() throws Exception {
+    List<Lease> leases = List.of(fixture.lease(), fixture.lease());
+    Hold first = leases.getFirst().lock("billing").lock(TIMEOUT);
+    for (int i = 0; i < 30; i++) {
+      Lease lease = leases.get(i % 5 < 3 ? 0 : 1);
+      waiter(i, () -> lease.lock("billing").lock(TIMEOUT));
+    }
+
+    first.close();
+    awaitAll();
+
+    assertThat(results).containsExactlyElementsOf(IntStream.range(0, 30).boxed().toList());
+  }
+
+  @Test
+  void onePermitOfASemaphoreServesAllWaitersWhileTheOthersAreHeld() throws Exception {
+    Lease lease = fixture.lease();
+    Supplier<Hold> acquire = () -> lease.semaphore("pool", 3).acquire(TIMEOUT);
+    List<Hold> holds = List.of(acquire.get(), acquire.get(), acquire.get());
+    for (int i = 0; i < 10; i++) {
+      waiter(i, acquire);
+    }
+    assertThat(results).isEmpty();
+
+    holds.get(1).close();
+    awaitAll();
+
+    assertThat(results).containsExactlyElementsOf(IntStream.range(0, 10).boxed().toList());
+    assertThat(tickets.count(KeyRange.all())).isEqualTo(2);
+  }
+
+  @Test
+  void interruptedWaitersLeaveFromAnyPositionWithoutAdmittingTheNext() throws Exception {
+    Lease lease = fixture.lease();
+    Hold first = lease.lock("billing").lock(TIMEOUT);
+    for (int i = 0; i < 6; i++) {
+      waiter(i, () -> lease.lock("billing").lock(TIMEOUT));
+    }
+
+    for (int i : List.of(3, 0, 1, 5)) {
+      threads.get(i).interrupt();
+      threads.get(i).join();
+    }
+    assertThat(results).hasSize(4).containsOnly(ErrorCode.CANCELLED);
+    assertThat(tickets.count(KeyRange.all())).isEqualTo(3);
+
+    results.clear();
+    first.close();
+    awaitAll();
+    assertThat(results).containsExactly(2, 4);
+  }
+
+  @Test
+  void closingTheLeaseEndsEveryWait() throws Exception {
+    Lease lease = fixture.lease();
+    var _ = fixture.lease().lock("billing").lock(TIMEOUT);
+    for (int i = 0; i < 5; i++) {
+      waiter(i, () -> lease.lock("billing").lock(TIMEOUT));
+    }
+
+    lease.close();
+    awaitAll();
+
+    assertThat(results).hasSize(5).containsOnly(ErrorCode.CLOSED);
+    assertThat(tickets.count(KeyRange.all())).isEqualTo(1);
+  }
+
+  @Test
+  void closingTheStoreEndsTheWaitsBehindAHolderOfTheSameLease() throws Exception {
+    Lease lease = fixture.lease();
+    var _ = lease.lock("billing").lock(TIMEOUT);
+    for (int i = 0; i < 5; i++) {
+      waiter(i, () -> lease.lock("billing").lock(TIMEOUT));
+    }
+
+    fixture.kv.close();
+    awaitAll();
+
+    assertThat(results).hasSize(5).containsOnly(ErrorCode.CLOSED);
+  }
+}
