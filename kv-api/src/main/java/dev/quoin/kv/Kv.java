@@ -219,8 +219,8 @@ public interface Kv extends AutoCloseable {
    * @return the result of the function
    * @throws KvException before the function runs: with {@link ErrorCode#UNSUPPORTED} for a keyspace
    *     in an eventual pool, or a node or cluster that has not been upgraded; {@link
-   *     ErrorCode#OVERLOADED} if too many snapshots are open; {@link ErrorCode#NO_SPACE} if a node
-   *     is almost full
+   *     ErrorCode#OVERLOADED} if too many snapshots stay open until the timeout; {@link
+   *     ErrorCode#NO_SPACE} if a node is almost full
    */
   default <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {

@@ -27,9 +27,14 @@ import java.util.TreeMap;
 record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
   @Override
   public Response execute(Request request, Duration timeout) {
-    return execute(RequestContext.until(store.clock.nanos() + Arguments.nanos(timeout)), request);
+    long nanos = Arguments.nanos(timeout);
+    RequestContext context = RequestContext.until(store.clock.nanos() + nanos);
+    return request instanceof Request.OpenSnapshot
+        ? store.snapshots.openInTurn(nanos, () -> execute(context, request))
+        : execute(context, request);
   }
 
+  /** Executes a client's request, which fails at once if there is no room for its snapshot. */
   Response execute(RequestContext context, Request request) {
     store.checkOpen();
     if (request instanceof Request.OpenSnapshot open) {

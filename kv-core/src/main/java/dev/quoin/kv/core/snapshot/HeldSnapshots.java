@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.internal.concurrent.Turns;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Response;
@@ -18,10 +19,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots that clients have open on one store or replica. They are limited in number, age and
@@ -82,8 +86,14 @@ public final class HeldSnapshots implements AutoCloseable {
   @GuardedBy("this")
   private boolean isClosed;
 
+  /** The callers of {@link #openInTurn} that have found no room. The first waits on this object. */
+  private final Turns<HeldSnapshots> waiters = new Turns<>(1);
+
   @GuardedBy("this")
   private long retryUntilNanos;
+
+  /** Changes whenever snapshots end. Written under this lock. */
+  private volatile long ends;
 
   /** {@code mustGiveWay} is polled, and ends the snapshots of an engine for which it is true. */
   public HeldSnapshots(Platform platform, Budget budget, Predicate<StorageEngine> mustGiveWay) {
@@ -107,6 +117,57 @@ public final class HeldSnapshots implements AutoCloseable {
   public void prepare(StorageEngine engine) {
     checkRoom(0);
     engine.snapshot().close();
+  }
+
+  /**
+   * Runs {@code opening}, and repeats it whenever it has found no room and a snapshot has ended.
+   * Callers are served in order. A node must not call this, because a request that waits would
+   * delay the one that frees a place.
+   *
+   * @throws KvException OVERLOADED after {@code nanos}; CANCELLED if the thread is interrupted
+   */
+  public <T> T openInTurn(long nanos, Supplier<T> opening) {
+    Clock realTime = Platform.system().clock();
+    long began = realTime.nanos();
+    T opened = waiters.isEmpty(this) ? tryOpen(opening) : null;
+    if (opened != null) {
+      return opened;
+    }
+    try (var turn = waiters.enter(this)) {
+      boolean isInTime = turn.await(nanos - (realTime.nanos() - began));
+      while (isInTime) {
+        long endedBefore = ends;
+        opened = tryOpen(opening);
+        if (opened != null) {
+          return opened;
+        }
+        isInTime = awaitEnd(endedBefore, nanos - (realTime.nanos() - began));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw KvException.notApplied(
+          ErrorCode.CANCELLED, "interrupted while waiting for another snapshot to end", e);
+    }
+    throw noRoom();
+  }
+
+  private static <T> @Nullable T tryOpen(Supplier<T> opening) {
+    try {
+      return opening.get();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.OVERLOADED) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /** Returns false if no time is left. The wait is limited, since other stores free memory too. */
+  private synchronized boolean awaitEnd(long endedBefore, long nanos) throws InterruptedException {
+    if (ends == endedBefore) {
+      TimeUnit.NANOSECONDS.timedWait(this, Math.min(nanos, CHECK_PERIOD.toNanos()));
+    }
+    return nanos > 0;
   }
 
   /** Keeps a snapshot unless its id is in use. Closes it otherwise, or if there is no room. */
@@ -153,11 +214,15 @@ public final class HeldSnapshots implements AutoCloseable {
     long used = budget.usedBytes.get();
     if (open.size() >= MAX_OPEN
         || (used > 0 && used + rangeBytes > Share.SNAPSHOT_RANGES.of(budget.heap))) {
-      throw KvException.notApplied(
-          ErrorCode.OVERLOADED,
-          "%s snapshots are open, which is as many as the store allows or has memory for; retry when one has ended"
-              .formatted(open.size()));
+      throw noRoom();
     }
+  }
+
+  private KvException noRoom() {
+    return KvException.notApplied(
+        ErrorCode.OVERLOADED,
+        "%s snapshots are open, which is as many as the store allows or has memory for; retry when one has ended"
+            .formatted(size()));
   }
 
   /** Executes a read. Blocks. Throws HISTORY_GONE if its snapshot has ended. */
@@ -238,7 +303,23 @@ public final class HeldSnapshots implements AutoCloseable {
 
   /** Ends a snapshot, and returns whether it was open. */
   public boolean end(SnapshotQuery.Id which) {
-    return endIf((id, held) -> id.equals(which));
+    Held held = remove(which);
+    if (held != null) {
+      held.snapshot.close();
+    }
+    return held != null;
+  }
+
+  private synchronized @Nullable Held remove(SnapshotQuery.Id id) {
+    Held held = open.remove(id);
+    if (held != null) {
+      silentChecks.remove(id);
+      budget.snapshots.decrementAndGet();
+      budget.usedBytes.addAndGet(-held.snapshot.rangeBytes());
+      ends++;
+      notifyAll();
+    }
+    return held;
   }
 
   /**
@@ -255,12 +336,12 @@ public final class HeldSnapshots implements AutoCloseable {
   private boolean endIf(BiPredicate<SnapshotQuery.Id, Held> which) {
     List<HeldSnapshot> ended = new ArrayList<>();
     synchronized (this) {
-      open.entrySet()
-          .removeIf(
-              it -> which.test(it.getKey(), it.getValue()) && ended.add(it.getValue().snapshot));
-      silentChecks.keySet().retainAll(open.keySet());
-      budget.snapshots.addAndGet(-ended.size());
-      budget.usedBytes.addAndGet(-ended.stream().mapToLong(HeldSnapshot::rangeBytes).sum());
+      for (var each : new LinkedHashMap<>(open).entrySet()) {
+        if (which.test(each.getKey(), each.getValue())) {
+          ended.add(each.getValue().snapshot);
+          var _ = remove(each.getKey());
+        }
+      }
     }
     ended.forEach(HeldSnapshot::close);
     return !ended.isEmpty();
