@@ -99,6 +99,7 @@ public final class KvClient implements Kv, BackupSource {
   private final boolean ownsTransport;
   private final ClientTransactions blocking;
   private final TransactionRunner transactions;
+  private final ClientSnapshot.Openings openings = new ClientSnapshot.Openings();
   private final Closers closeActions = new Closers();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -171,7 +172,8 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    try (ClientSnapshot requests = new ClientSnapshot(calls, scheduler)) {
+    try (ClientSnapshot requests =
+        new ClientSnapshot(calls, openings, platform.clock(), scheduler)) {
       return SnapshotView.run(this, requests, timeout, keyspaces, lifetime, work);
     }
   }

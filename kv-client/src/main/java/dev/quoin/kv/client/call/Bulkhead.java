@@ -92,7 +92,9 @@ public final class Bulkhead implements Interceptor {
     }
     if (Renewals.isRenewal(request)
         || (queuesAll
-            && (RequestType.isOfLease(request) || RequestType.of(request).isLongPoll()))) {
+            && (RequestType.isOfLease(request)
+                || RequestType.of(request).isLongPoll()
+                || request instanceof Request.CloseSnapshot))) {
       common.take();
       return dispatch(common, next, context, request, reply);
     }

@@ -164,6 +164,15 @@ public final class Calls {
    *     response arrived first
    */
   public static <T> T await(CallFuture<T> result) {
+    return await(result, true);
+  }
+
+  /** Like {@link #await}, but an interrupt ends only the wait, and the call continues. */
+  public static <T> T awaitWithoutCancelling(CallFuture<T> result) {
+    return await(result, false);
+  }
+
+  private static <T> T await(CallFuture<T> result, boolean cancels) {
     boolean interrupted = false;
     boolean wasOverdue = false;
     try {
@@ -177,6 +186,10 @@ public final class Calls {
           wasOverdue = result.isOverdue();
         } catch (InterruptedException e) {
           interrupted = true;
+          if (!cancels) {
+            throw KvException.notApplied(
+                ErrorCode.CANCELLED, "the calling thread was interrupted", e);
+          }
           result.abort();
         }
       }

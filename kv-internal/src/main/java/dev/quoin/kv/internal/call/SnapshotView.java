@@ -32,9 +32,12 @@ public final class SnapshotView implements ReadView {
   private static final System.Logger LOG = System.getLogger(SnapshotView.class.getName());
 
   /** Short, because the function's result is waiting and the snapshot also ends by itself. */
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+  public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** Executes a request, and blocks until it has a response or the time is up. */
+  /**
+   * Executes a request, and blocks until it has a response or the time is up. An interrupt must not
+   * keep a snapshot from being closed.
+   */
   public interface Requests {
     Response execute(Request request, Duration timeout);
   }
@@ -80,16 +83,10 @@ public final class SnapshotView implements ReadView {
 
   private void end() {
     hasEnded = true;
-    // An interrupt would cancel the request.
-    boolean wasInterrupted = Thread.interrupted();
     try {
       requests.execute(new Request.CloseSnapshot(snapshot), CLOSE_TIMEOUT);
     } catch (KvException e) {
       LOG.log(System.Logger.Level.DEBUG, "cannot close a snapshot; it ends after its lifetime", e);
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 
