@@ -2,8 +2,6 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.runtime.Clock;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -74,13 +72,14 @@ final class KeyQueues {
   Result run(Bytes id, List<ListenerCall> calls, long timeoutNanos) {
     ListenerCall last = calls.getLast();
     long start = clock.nanos();
+    DeadlockCheck deadlock = new DeadlockCheck(clock, this::isAnyListenerRunning);
     while (true) {
       KeyQueue queue;
       ListenerCall next;
       synchronized (this) {
         BooleanSupplier isFree = () -> last.isDone() || blocker(id) == null;
         while (!Monitors.await(this, isFree, DEADLOCK_CHECK_NANOS, clock)) {
-          if (waitsForCaller(blocker(id))) {
+          if (deadlock.waitsForCaller(blocker(id))) {
             return Result.DEADLOCKED;
           } else if (clock.nanos() - start >= timeoutNanos) {
             return Result.TIMED_OUT;
@@ -115,15 +114,10 @@ final class KeyQueues {
     return Thread.currentThread().equals(thread) ? null : thread;
   }
 
-  private static boolean waitsForCaller(@Nullable Thread thread) {
-    ThreadInfo info =
-        thread == null
-            ? null
-            : ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
-    // The caller also holds the monitor of the queues, but releases it while it waits.
-    return info != null
-        && info.getLockOwnerId() == Thread.currentThread().threadId()
-        && !KeyQueues.class.getName().equals(info.getLockInfo().getClassName());
+  /** Returns whether any thread is in a listener, and not blocked on a monitor. */
+  private boolean isAnyListenerRunning() {
+    return queues.values().stream()
+        .anyMatch(queue -> queue.runner != null && queue.runner.getState() != Thread.State.BLOCKED);
   }
 
   private void dropIfIdle(Bytes id, KeyQueue queue) {

@@ -18,8 +18,15 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.cache.Cache;
@@ -34,6 +41,8 @@ import javax.cache.event.EventType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The events of this process and of others reach a listener in the order of each key. */
 final class ListenerOrderTest {
@@ -205,30 +214,107 @@ final class ListenerOrderTest {
     assertThat(mirrored).containsExactlyInAnyOrder("a", "b");
   }
 
-  @Test
-  void writerMayHoldALockThatTheListenerOfAnEarlierEventWaitsFor(@TestKv Kv kv) throws Exception {
+  /** Each runs a task while it holds one kind of lock. */
+  private static List<Consumer<Runnable>> locks() {
+    Object monitor = new Object();
+    return List.of(
+        task -> {
+          synchronized (monitor) {
+            task.run();
+          }
+        },
+        holding(new ReentrantLock()),
+        holding(new ReentrantReadWriteLock().writeLock()));
+  }
+
+  private static Consumer<Runnable> holding(Lock lock) {
+    return task -> {
+      lock.lock();
+      try {
+        task.run();
+      } finally {
+        lock.unlock();
+      }
+    };
+  }
+
+  private static CompletableFuture<Void> start(boolean isVirtual, Runnable task) {
+    return CompletableFuture.runAsync(
+        task, (isVirtual ? Thread.ofVirtual() : Thread.ofPlatform())::start);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void writerMayHoldALockThatTheListenerOfAnEarlierEventWaitsFor(
+      boolean isWriterVirtual, boolean isListenerVirtual, @TestKv Kv kv) throws Exception {
     Cache<String, Integer> mine = open(kv);
-    Object lock = new Object();
-    CompletableFuture<Boolean> entered = new CompletableFuture<>();
+    List<Consumer<Runnable>> locks = locks();
+    Semaphore entered = new Semaphore(0);
     List<Integer> values = new CopyOnWriteArrayList<>();
     listen(
         mine,
         true,
         (key, value) -> {
-          entered.complete(true);
-          synchronized (lock) {
-            values.add(value);
-          }
+          entered.release();
+          locks.get(Integer.parseInt(key)).accept(() -> values.add(value));
+        });
+    // The event of another process is delivered on a platform thread.
+    Cache<String, Integer> earlier = isListenerVirtual ? mine : open(kv);
+
+    for (int i = 0; i < locks.size(); i++) {
+      String key = Integer.toString(i);
+      Consumer<Runnable> lock = locks.get(i);
+      Runnable writes =
+          () -> {
+            var _ = start(true, () -> earlier.put(key, 1));
+            entered.acquireUninterruptibly();
+            mine.put(key, 2);
+          };
+      start(isWriterVirtual, () -> lock.accept(writes)).join();
+
+      Awaits.until(() -> values.size() == 2);
+      assertThat(values).containsExactly(1, 2);
+      values.clear();
+      entered.drainPermits();
+    }
+  }
+
+  @Test
+  void virtualWriterWaitsForAListenerThatWaitsForTheLockOfAnother(@TestKv Kv kv) throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    List<Consumer<Runnable>> locks = locks();
+    Semaphore entered = new Semaphore(0);
+    List<Integer> values = new CopyOnWriteArrayList<>();
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          entered.release();
+          locks.get(Integer.parseInt(key)).accept(() -> values.add(value));
         });
 
-    synchronized (lock) {
-      open(kv).put("k", 1);
-      entered.join();
-      mine.put("k", 2);
-    }
+    for (int i = 0; i < locks.size(); i++) {
+      String key = Integer.toString(i);
+      CompletableFuture<List<Integer>> seenOnReturn = new CompletableFuture<>();
+      Runnable write =
+          () -> {
+            mine.put(key, 2);
+            seenOnReturn.complete(List.copyOf(values));
+          };
+      locks
+          .get(i)
+          .accept(() -> {
+            var _ = start(true, () -> mine.put(key, 1));
+            entered.acquireUninterruptibly();
+            var _ = start(true, write);
+            assertThatThrownBy(() -> seenOnReturn.get(100, TimeUnit.MILLISECONDS))
+                .isInstanceOf(TimeoutException.class);
+          });
 
-    Awaits.until(() -> values.size() == 2);
-    assertThat(values).containsExactly(1, 2);
+      assertThat(seenOnReturn.join()).containsExactly(1, 2);
+      values.clear();
+      entered.drainPermits();
+    }
   }
 
   @Test
