@@ -302,8 +302,9 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     isRead = !request.isWrite();
   }
 
-  boolean isOverdue() {
-    return clock != null && clock.nanos() - deadlineNanos > 0;
+  /** Returns the time until the deadline, which is negative afterwards, and 0 if there is none. */
+  long nanosLeft() {
+    return clock == null ? 0 : deadlineNanos - clock.nanos();
   }
 
   /** Fails this future without the help of another thread, and cancels what is left of the call. */

@@ -24,8 +24,11 @@ public final class Calls {
   /** The executor for blocking calls, whose futures have no dependent actions to run. */
   public static final Executor DIRECT = Runnable::run;
 
-  /** How often a waiting thread checks the deadline of its call. */
-  private static final long CHECK_SECONDS = 1;
+  /**
+   * How often a waiting thread checks its call once the deadline is near. Checks before that would
+   * take all CPU time if very many threads wait.
+   */
+  private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Interceptor first;
   private final ObservedCalls observed;
@@ -178,12 +181,12 @@ public final class Calls {
     try {
       while (true) {
         try {
-          return result.get(CHECK_SECONDS, TimeUnit.SECONDS);
+          return result.get(Math.max(result.nanosLeft(), CHECK_NANOS), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
           if (wasOverdue) {
             result.abandon();
           }
-          wasOverdue = result.isOverdue();
+          wasOverdue = result.nanosLeft() < 0;
         } catch (InterruptedException e) {
           interrupted = true;
           if (!cancels) {
