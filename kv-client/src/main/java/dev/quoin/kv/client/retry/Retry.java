@@ -9,6 +9,7 @@ import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.RecentFailures;
+import dev.quoin.kv.client.call.Renewals;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.call.Verbs;
@@ -117,6 +118,7 @@ public final class Retry implements Interceptor {
       this.reply = reply;
       this.repeatable =
           request.isRepeatable()
+              || Renewals.isRelease(request)
               || context.stamp() > WriteClock.EXPIRED
               || (context.session() != RequestContext.NO_SESSION && !isStrong(request));
     }

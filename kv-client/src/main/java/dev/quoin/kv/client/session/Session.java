@@ -85,8 +85,9 @@ final class Session implements Interceptor {
         return send(sequence, context, request, reply);
       }
     }
-    if (Renewals.isRenewal(request)) {
-      // Applying a renewal twice is harmless, whereas waiting for a number could cost the lease.
+    if (Renewals.isRenewal(request) || (state.get() == State.OPEN && Renewals.isRelease(request))) {
+      // Applying these twice is harmless, whereas waiting for a number could cost the lease, or
+      // keep a lock from the very calls that fill the queue.
       return next.call(context, request, reply);
     }
     Pending pending =

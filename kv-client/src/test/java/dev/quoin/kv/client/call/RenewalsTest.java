@@ -8,6 +8,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
@@ -68,6 +69,27 @@ class RenewalsTest {
     fixture.builder.bulkhead(new BulkheadOptions(2, 0));
     startPuts(2);
     assertArrives(renewal);
+  }
+
+  @Test
+  void releaseOfALockPassesAFullBulkheadAndSessionAndIsRepeated() {
+    Request step =
+        new Request.Update(Leases.KEYSPACE, KEY, new Edit.Lease(Edit.Lease.Action.RELEASE, 1, 0));
+    Request release = new Request.Transact(List.of(), List.of(step), List.of());
+    startPuts(5_000);
+
+    assertArrives(release);
+    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(500);
+
+    assertThat(fixture.node.calls).extracting(call -> call.request).contains(release);
+  }
+
+  @Test
+  void closeOfASnapshotPassesAFullBulkhead() {
+    startPuts(5_000);
+
+    assertArrives(new Request.CloseSnapshot(KEY));
   }
 
   @Test

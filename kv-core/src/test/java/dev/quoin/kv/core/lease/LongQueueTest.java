@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.lease;
 
 import static dev.quoin.kv.core.lease.LeaseFixture.TIMEOUT;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
@@ -13,15 +14,21 @@ import dev.quoin.kv.Lease;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.core.Internals;
 import dev.quoin.kv.internal.lease.Leases;
+import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Awaits;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -83,11 +90,13 @@ class LongQueueTest {
           }
         });
     threads.add(thread);
-    Awaits.until(() ->
-        tickets.count(KeyRange.all()) > before
-            && (thread.getState() == Thread.State.WAITING
-                || thread.getState() == Thread.State.TIMED_WAITING));
+    Awaits.until(() -> tickets.count(KeyRange.all()) > before && isWaiting(thread));
     return thread;
+  }
+
+  private static boolean isWaiting(Thread thread) {
+    Thread.State state = thread.getState();
+    return state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
   }
 
   /** Runs the store's background work, without letting any lease or timeout run out. */
@@ -171,6 +180,66 @@ class LongQueueTest {
     first.close();
     awaitAll();
     assertThat(results).containsExactly(2, 4);
+  }
+
+  @Test
+  void backlogOfFailedReleasesIsGoneAfterOneRetryPeriod() {
+    Deque<KvException> failures = new ArrayDeque<>();
+    Lease lease = fixture.failingLease(failures);
+    List<Hold> holds =
+        IntStream.range(0, 200).mapToObj(i -> lease.lock("lock " + i).lock(TIMEOUT)).toList();
+    for (Hold hold : holds) {
+      failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "no leader"));
+      assertFails(ErrorCode.UNAVAILABLE, hold::close);
+    }
+    assertThat(tickets.count(KeyRange.all())).isEqualTo(200);
+
+    fixture.time.advance(Duration.ofMillis(300));
+
+    assertThat(tickets.count(KeyRange.all())).isZero();
+  }
+
+  @Test
+  void onlyAFewWaitersOfALockWriteTheirTicketsAtOnce() throws Exception {
+    CompletableFuture<Boolean> answers = new CompletableFuture<>();
+    AtomicInteger writes = new AtomicInteger();
+    TransactionalStore store = Internals.transactions(fixture.kv);
+    TransactionalStore slow =
+        new TransactionalStore() {
+          @Override
+          public Keyspace keyspace(String name) {
+            return store.keyspace(name);
+          }
+
+          @Override
+          public Response.Transacted commit(Request.Transact request, long nanos) {
+            writes.incrementAndGet();
+            answers.join();
+            return store.commit(request, nanos);
+          }
+
+          @Override
+          public void pause(Duration time) {
+            store.pause(time);
+          }
+        };
+    Lease lease = Leases.begin(fixture.kv, slow, fixture.time.platform(), TIMEOUT);
+    for (int i = 0; i < 50; i++) {
+      String name = i == 49 ? "other" : "billing";
+      threads.add(
+          Thread.startVirtualThread(() -> {
+            try (Hold hold = lease.lock(name).lock(TIMEOUT)) {
+              results.add(hold.token());
+            }
+          }));
+    }
+    Awaits.until(() -> threads.stream().allMatch(LongQueueTest::isWaiting));
+    assertThat(writes).hasValue(9 + 1);
+
+    answers.complete(true);
+    awaitAll();
+
+    assertThat(results).hasSize(50);
   }
 
   @Test

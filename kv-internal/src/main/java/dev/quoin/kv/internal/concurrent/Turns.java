@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,14 +15,19 @@ import org.jspecify.annotations.Nullable;
  * whenever a waiter times out or is interrupted. Thread-safe.
  */
 public final class Turns<K> {
-  private final int width;
+  private final ToIntFunction<K> widths;
 
   /** Guarded by this. */
   private final Map<K, Line> lines = new HashMap<>();
 
   /** Creates queues in each of which {@code width} members have their turn at the same time. */
   public Turns(int width) {
-    this.width = width;
+    this(_ -> width);
+  }
+
+  /** Creates queues whose width depends on their key. */
+  public Turns(ToIntFunction<K> widths) {
+    this.widths = widths;
   }
 
   /** The members of one queue. Those that wait form a list, which changes without allocating. */
@@ -104,7 +110,7 @@ public final class Turns<K> {
     Turn turn = new Turn(key);
     Line line = lines.computeIfAbsent(key, _ -> new Line());
     turn.line = line;
-    if (line.proceeding < width) {
+    if (line.proceeding < widths.applyAsInt(key)) {
       line.proceeding++;
       turn.ready.complete(true);
     } else {

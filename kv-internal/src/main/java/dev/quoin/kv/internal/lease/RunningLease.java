@@ -12,6 +12,7 @@ import dev.quoin.kv.Lock;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Semaphore;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.concurrent.Turns;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.message.RequestType;
@@ -71,6 +72,9 @@ public final class RunningLease implements Lease {
   /** The description of the queue of each open hold, to explain a timeout. */
   private final Map<OwnedTicket, String> holds = new ConcurrentHashMap<>();
 
+  /** The callers that are writing their tickets, or are about to. */
+  private final Turns<TicketQueue.Id> joins = new Turns<>(TicketQueue.Id::maxJoining);
+
   /** Why the lease ended, or null while it is active. */
   private final AtomicReference<@Nullable KvException> end = new AtomicReference<>();
 
@@ -120,6 +124,10 @@ public final class RunningLease implements Lease {
 
   long nanos() {
     return platform.clock().nanos();
+  }
+
+  Turns<TicketQueue.Id> joins() {
+    return joins;
   }
 
   Cleanups cleanups() {

@@ -47,6 +47,17 @@ final class TicketQueue {
 
   private static final int DIGITS = 16;
 
+  /** Identifies a queue. */
+  record Id(Bytes prefix, int permits) {
+    /**
+     * Returns how many waiters of one lease write their tickets at the same time. That is enough to
+     * keep the queue filled. More would delay the releases for which they all wait.
+     */
+    int maxJoining() {
+      return permits + 8;
+    }
+  }
+
   private final RunningLease lease;
   private final boolean isCounted;
   private final Keyspace keyspace;
@@ -281,7 +292,12 @@ final class TicketQueue {
         new Ticket(false, "%016x".formatted(lease.platform().random().nextLong()), text);
     StoreLeases store = lease.store();
     if (waits && !isCounted && !needsAppending && (isEntrance || !store.queuesSpanShards())) {
-      return SequencedTicket.enqueue(this, store, ticket, deadline);
+      try (var turn = lease.joins().enter(new Id(prefix, permits))) {
+        while (!turn.ready().isDone()) {
+          deadline.await(description, turn.ready(), null);
+        }
+        return SequencedTicket.enqueue(this, store, ticket, deadline);
+      }
     }
     OwnedTicket appended = AppendedTicket.enqueue(this, store, ticket, waits, deadline);
     if (appended != null && appended.isHeld() && !needsAppending) {
