@@ -187,6 +187,14 @@ public interface Kv extends AutoCloseable {
     throw Unsupported.operation("transact");
   }
 
+  /**
+   * Begins a transaction that the caller commits. It is strictly serializable like one of {@link
+   * #transact(Function)}, but has no time limit and is not retried. This does no I/O.
+   */
+  default OpenTransaction begin() {
+    throw Unsupported.operation("begin");
+  }
+
   /** Calls {@link #read(Set, Duration, Function)} with a lifetime of one minute. */
   default <T extends @Nullable Object> T read(Set<String> keyspaces, Function<ReadView, T> work) {
     return read(keyspaces, Duration.ofMinutes(1), work);
@@ -225,6 +233,16 @@ public interface Kv extends AutoCloseable {
   default <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
     throw Unsupported.operation("read");
+  }
+
+  /**
+   * Opens a snapshot that the caller closes. Otherwise it behaves and fails like that of {@link
+   * #read(Set, Duration, Function)}.
+   *
+   * @param lifetime the time after which the store ends the view, at most one hour
+   */
+  default OpenReadView openView(Set<String> keyspaces, Duration lifetime) {
+    throw Unsupported.operation("openView");
   }
 
   /**

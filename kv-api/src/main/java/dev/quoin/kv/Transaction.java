@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The handle through which a function passed to {@link Kv#transact(java.util.function.Function)}
- * reads and writes entries in any keyspace.
+ * reads and writes entries in any keyspace. For one that its caller commits, see {@link
+ * OpenTransaction}.
  *
  * <p>Writes are buffered until the function returns, so an invalid key or value is reported only at
  * commit. Reads see the transaction's own writes; an uncommitted entry has the placeholder version
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Without writes it takes two, and nothing if the function has read only one key. A standalone node
  * then gets one request, to confirm that the value is durable.
  */
-public interface Transaction {
+public interface Transaction extends Reads {
   /**
    * Checks that a keyspace belongs to the store on which this transaction runs. If it comes from
    * another client, this may block to ask both for their store. By default, every keyspace is
@@ -37,16 +38,19 @@ public interface Transaction {
    */
   default void checkSameStore(Keyspace keyspace) {}
 
-  /** Returns the entry for a key, or empty if it is absent. */
+  /** Returns the entry for a key, or empty if it is absent. The commit validates this read. */
+  @Override
   Optional<Entry> get(String keyspace, Bytes key);
 
-  /** Returns the entries that exist for the given keys, in the iteration order of the keys. */
+  /** Like {@link #get} for each key. Returns the entries that exist, in the order of the keys. */
+  @Override
   Map<Bytes, Entry> getAll(String keyspace, Collection<Bytes> keys);
 
   /**
    * Reads one page of a scan, ignoring the scan's read options. Any concurrent change within the
    * range that the page covers, including an insert, conflicts with this transaction.
    */
+  @Override
   Page scan(String keyspace, Scan scan);
 
   /**

@@ -5,6 +5,8 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.OpenReadView;
+import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Route;
 import dev.quoin.kv.Transaction;
@@ -172,10 +174,20 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    try (ClientSnapshot requests =
-        new ClientSnapshot(calls, openings, platform.clock(), scheduler)) {
-      return SnapshotView.run(this, requests, timeout, keyspaces, lifetime, work);
-    }
+    return SnapshotView.run(this, keyspaces, lifetime, work);
+  }
+
+  @Override
+  public OpenReadView openView(Set<String> keyspaces, Duration lifetime) {
+    SnapshotView.Requests requests =
+        new ClientSnapshot(calls, openings, platform.clock(), scheduler);
+    return SnapshotView.open(this, requests, timeout, keyspaces, lifetime);
+  }
+
+  @Override
+  public OpenTransaction begin() {
+    accepted.checkOpen();
+    return transactions.begin();
   }
 
   @Override

@@ -6,6 +6,8 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.OpenReadView;
+import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Route;
@@ -179,8 +181,19 @@ public final class EmbeddedKv implements Kv {
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    return SnapshotView.run(
-        this, new EmbeddedSnapshots(store), store.options.timeout(), keyspaces, lifetime, work);
+    return SnapshotView.run(this, keyspaces, lifetime, work);
+  }
+
+  @Override
+  public OpenReadView openView(Set<String> keyspaces, Duration lifetime) {
+    SnapshotView.Requests requests = new EmbeddedSnapshots(store);
+    return SnapshotView.open(this, requests, store.options.timeout(), keyspaces, lifetime);
+  }
+
+  @Override
+  public OpenTransaction begin() {
+    store.checkOpen();
+    return transactions.begin();
   }
 
   @Override

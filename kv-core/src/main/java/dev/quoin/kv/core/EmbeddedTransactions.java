@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -199,6 +200,13 @@ final class EmbeddedTransactions implements TransactionalStore {
             part instanceof Request.Update update
                 && update.edit() instanceof Edit.Lease lease
                 && lease.action() == Edit.Lease.Action.RENEW);
+  }
+
+  @Override
+  public IntSupplier askKeyspaceNumber(String name, long nanos) {
+    store.checkOpen();
+    KeyspaceTable table = store.directory.find(name);
+    return () -> table == null ? 0 : table.route().number();
   }
 
   @Override

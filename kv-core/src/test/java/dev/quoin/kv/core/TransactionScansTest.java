@@ -118,6 +118,22 @@ class TransactionScansTest {
     assertThat(store.work).isLessThan((kept == 0 ? 7L : 40L) * jobs);
   }
 
+  /** A scan that visited all own writes would not finish within the transaction's timeout. */
+  @Test
+  void scanForTheLastEntryPassesOnlyThatOwnWrite() {
+    int lines = 80_000;
+
+    kv.inTransaction(tx -> {
+      for (int i = 0; i < lines; i++) {
+        tx.put(JOBS, key(i), VALUE);
+        assertThat(tx.scan(JOBS, Scan.all().reversed().limit(1)).entries().getFirst().key())
+            .isEqualTo(key(i));
+      }
+    });
+
+    assertThat(kv.keyspace(JOBS).count(KeyRange.all())).isEqualTo(lines);
+  }
+
   @Test
   void insertIntoTheDrainedPartConflicts() {
     for (int i = 0; i < 20; i += 2) {

@@ -2,6 +2,7 @@ package dev.quoin.kv.client.keyspace;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.internal.call.RemoteKeyspace;
@@ -12,6 +13,7 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /** Implements the operations that transactions need with blocking calls to the nodes. */
 public record ClientTransactions(
@@ -31,6 +33,24 @@ public record ClientTransactions(
   public Response.Transacted commit(Request.Transact request, long nanos) {
     return Calls.await(
         calls.call(Math.max(0, nanos), request, Response.Transacted.class, done -> done));
+  }
+
+  @Override
+  public IntSupplier askKeyspaceNumber(String name, long nanos) {
+    var call =
+        calls.call(
+            nanos, new Request.GetKeyspace(name), Response.Defined.class, Response.Defined::number);
+    return () -> {
+      try {
+        return Calls.await(call);
+      } catch (KvException e) {
+        // A cluster whose feature level has no such request cannot say.
+        if (!e.isUnsupportedOperation()) {
+          throw e;
+        }
+        return 0;
+      }
+    };
   }
 
   @Override

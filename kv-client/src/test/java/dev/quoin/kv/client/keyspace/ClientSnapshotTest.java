@@ -3,18 +3,21 @@ package dev.quoin.kv.client.keyspace;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.ScriptedCall;
+import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Awaits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -84,6 +87,27 @@ class ClientSnapshotTest {
     assertThat(results).containsExactly("ran");
     assertThat(received()).extracting(call -> call.request).containsExactly(CLOSE);
     assertThat(received().getFirst().cancelled).isFalse();
+  }
+
+  @Test
+  void viewThatIsNeverClosedIsRenewedOnlyDuringItsLifetime() throws Exception {
+    Thread opener =
+        Thread.startVirtualThread(() -> client.openView(Set.of("orders"), Duration.ofSeconds(20)));
+    Awaits.until(() -> opener.getState() == Thread.State.TIMED_WAITING);
+    Bytes token = new SnapshotToken("", 1, 2, 1, Map.of("orders", 1), Bytes.EMPTY).encode();
+    received().removeFirst().answer(new Response.SnapshotOpened(token));
+    opener.join();
+
+    int renewals = 0;
+    for (int second = 0; second < 60; second++) {
+      while (!received().isEmpty()) {
+        fixture.node.calls.removeFirst().answer(Response.Done.INSTANCE);
+        renewals++;
+      }
+      fixture.advanceMillis(1_000);
+    }
+
+    assertThat(renewals).isEqualTo(10);
   }
 
   @Test

@@ -205,7 +205,7 @@ public final class HeldSnapshots implements AutoCloseable {
     if (own >= FEW) {
       throw KvException.notApplied(
           ErrorCode.OVERLOADED,
-          "user %s has %s snapshots open, and the rest are kept for other users; retry when one has ended"
+          "user %s has %s snapshots open, and the rest are kept for other users; close the views that are no longer needed, or retry when one has ended"
               .formatted(user, own));
     }
   }
@@ -221,7 +221,7 @@ public final class HeldSnapshots implements AutoCloseable {
   private KvException noRoom() {
     return KvException.notApplied(
         ErrorCode.OVERLOADED,
-        "%s snapshots are open, which is as many as the store allows or has memory for; retry when one has ended"
+        "%s snapshots are open, which is as many as the store allows or has memory for; close the views that are no longer needed, or retry when one has ended"
             .formatted(size()));
   }
 

@@ -16,14 +16,22 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A blocking keyspace that makes each call on an asynchronous one and waits for the result. */
 public abstract class BlockingKeyspace implements Edits.Blocking {
+  /** Bounds the memory of the pages in flight. */
+  private static final int MAX_CONCURRENT_SCANS = 64;
+
   private final Edits.Async calls;
 
   protected BlockingKeyspace(Edits.Async calls) {
@@ -101,6 +109,24 @@ public abstract class BlockingKeyspace implements Edits.Blocking {
   @Override
   public Page scan(Scan scan) {
     return await(calls.scan(scan));
+  }
+
+  /** Reads one page of each scan, several at a time. */
+  public List<Page> scanAll(List<Scan> scans) {
+    List<Page> pages = new ArrayList<>(scans.size());
+    Queue<CompletableFuture<Page>> sent = new ArrayDeque<>();
+    try {
+      for (Iterator<Scan> rest = scans.iterator(); rest.hasNext() || !sent.isEmpty(); ) {
+        if (rest.hasNext() && sent.size() < MAX_CONCURRENT_SCANS) {
+          sent.add(calls.scan(rest.next()));
+        } else {
+          pages.add(await(sent.remove()));
+        }
+      }
+      return pages;
+    } finally {
+      sent.forEach(call -> call.cancel(false));
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.OpenReadView;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.ReadView;
@@ -23,15 +24,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Kv#read} for any store that executes the requests for snapshots. */
-public final class SnapshotView implements ReadView {
+/**
+ * Implements {@link Kv#openView} and {@link Kv#read} for any store that executes the requests for
+ * snapshots.
+ */
+public final class SnapshotView implements OpenReadView {
   private static final System.Logger LOG = System.getLogger(SnapshotView.class.getName());
 
-  /** Short, because the function's result is waiting and the snapshot also ends by itself. */
+  /** Short, because the caller is waiting and the snapshot also ends by itself. */
   public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
@@ -40,13 +45,16 @@ public final class SnapshotView implements ReadView {
    */
   public interface Requests {
     Response execute(Request request, Duration timeout);
+
+    /** Called when the view has been closed. */
+    default void ended() {}
   }
 
   private final Kv store;
   private final Requests requests;
   private final Duration timeout;
   private final Bytes snapshot;
-  private volatile boolean hasEnded;
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
 
   private SnapshotView(Kv store, Requests requests, Duration timeout, Bytes snapshot) {
     this.store = store;
@@ -55,15 +63,18 @@ public final class SnapshotView implements ReadView {
     this.snapshot = snapshot;
   }
 
-  /** Runs a function on a new snapshot. {@code timeout} applies to each request. */
+  /** Implements {@link Kv#read} for a store that implements {@link Kv#openView}. */
   public static <T extends @Nullable Object> T run(
-      Kv store,
-      Requests requests,
-      Duration timeout,
-      Set<String> keyspaces,
-      Duration lifetime,
-      Function<ReadView, T> work) {
+      Kv store, Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
     Objects.requireNonNull(work, "work");
+    try (OpenReadView view = store.openView(keyspaces, lifetime)) {
+      return work.apply(view);
+    }
+  }
+
+  /** Opens a snapshot. {@code timeout} applies to each request. */
+  public static OpenReadView open(
+      Kv store, Requests requests, Duration timeout, Set<String> keyspaces, Duration lifetime) {
     Request.OpenSnapshot open =
         new Request.OpenSnapshot(
             keyspaces.stream()
@@ -73,16 +84,15 @@ public final class SnapshotView implements ReadView {
             lifetime.isNegative() ? 0 : Duration.ofNanos(Arguments.nanos(lifetime)).toMillis());
     Arguments.checkSnapshot(open);
     Bytes snapshot = ((Response.SnapshotOpened) requests.execute(open, timeout)).snapshot();
-    SnapshotView view = new SnapshotView(store, requests, timeout, snapshot);
-    try {
-      return work.apply(view);
-    } finally {
-      view.end();
-    }
+    return new SnapshotView(store, requests, timeout, snapshot);
   }
 
-  private void end() {
-    hasEnded = true;
+  @Override
+  public void close() {
+    if (hasEnded.getAndSet(true)) {
+      return;
+    }
+    requests.ended();
     try {
       requests.execute(new Request.CloseSnapshot(snapshot), CLOSE_TIMEOUT);
     } catch (KvException e) {
@@ -91,9 +101,9 @@ public final class SnapshotView implements ReadView {
   }
 
   private void checkOpen() {
-    if (hasEnded) {
+    if (hasEnded.get()) {
       throw new IllegalStateException(
-          "the view has ended; use it and its streams only inside the function passed to read");
+          "the view has ended; use it and its streams only until it is closed, or inside the function passed to read");
     }
   }
 
@@ -112,7 +122,7 @@ public final class SnapshotView implements ReadView {
     if (StoreMember.isForeign(keyspace, store.keyspace(keyspace.name()))) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "keyspace %s belongs to another store than the view; get it from the Kv on which you call read"
+          "keyspace %s belongs to another store than the view; get it from the Kv on which you open the view"
               .formatted(keyspace.name()));
     }
   }
@@ -150,6 +160,6 @@ public final class SnapshotView implements ReadView {
   @Override
   public Stream<Entry> stream(String keyspace, Scan scan) {
     checkOpen();
-    return ReadView.super.stream(keyspace, scan).peek(entry -> checkOpen());
+    return OpenReadView.super.stream(keyspace, scan).peek(entry -> checkOpen());
   }
 }

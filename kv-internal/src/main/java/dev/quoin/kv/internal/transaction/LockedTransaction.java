@@ -17,12 +17,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * The transaction that a function receives. Its calls take turns, because the function may share it
- * with other threads, as a parallel stream does. A monitor would pin a virtual thread during a
- * read.
+ * The transaction that the application gets. Its calls take turns, because it may be shared with
+ * other threads, as in a parallel stream.
  */
-final class LockedTransaction implements Transaction, EscapedWrites.Checker, Prefetcher {
-  private final RunningTransaction transaction;
+sealed class LockedTransaction implements Transaction, EscapedWrites.Checker, Prefetcher
+    permits TransactionHandle {
+  final RunningTransaction transaction;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Guarded by {@link #lock}. */
@@ -32,11 +32,16 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker, Pre
     this.transaction = transaction;
   }
 
-  /** Waits for the call in progress and rejects later ones, so that the commit misses no write. */
-  void end() {
+  /**
+   * Waits for the call in progress and rejects later ones, so that the commit misses no write.
+   * Returns false if it had ended already.
+   */
+  final boolean end() {
     lock.lock();
     try {
+      boolean wasOpen = !hasEnded;
       hasEnded = true;
+      return wasOpen;
     } finally {
       lock.unlock();
     }
@@ -59,22 +64,33 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker, Pre
 
   @Override
   public void readWith(String keyspace, Bytes key, Bytes extra) {
-    run(() -> transaction.readWith(keyspace, key, extra));
+    var _ =
+        read(
+            keyspace,
+            () -> {
+              transaction.readWith(keyspace, key, extra);
+              return true;
+            });
   }
 
   @Override
   public Optional<Entry> get(String keyspace, Bytes key) {
-    return call(() -> transaction.get(keyspace, key));
+    return read(keyspace, () -> transaction.get(keyspace, key));
   }
 
   @Override
   public Map<Bytes, Entry> getAll(String keyspace, Collection<Bytes> keys) {
-    return call(() -> transaction.getAll(keyspace, keys));
+    return read(keyspace, () -> transaction.getAll(keyspace, keys));
   }
 
   @Override
   public Page scan(String keyspace, Scan scan) {
-    return call(() -> transaction.scan(keyspace, scan));
+    return read(keyspace, () -> transaction.scan(keyspace, scan));
+  }
+
+  @Override
+  public List<Page> scanAll(String keyspace, List<Scan> scans) {
+    return read(keyspace, () -> transaction.scanAll(keyspace, scans));
   }
 
   @Override
@@ -94,7 +110,7 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker, Pre
 
   @Override
   public boolean tryDecrement(String keyspace, Bytes key, long amount) {
-    return call(() -> transaction.tryDecrement(keyspace, key, amount));
+    return read(keyspace, () -> transaction.tryDecrement(keyspace, key, amount));
   }
 
   private void run(Runnable step) {
@@ -105,12 +121,21 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker, Pre
         });
   }
 
-  private <T> T call(Supplier<T> step) {
+  /** Makes a read that the commit will check. */
+  <T> T read(String keyspace, Supplier<T> step) {
+    return call(step);
+  }
+
+  IllegalStateException ended() {
+    return new IllegalStateException(
+        "the transaction has ended; use it only inside the function passed to transact");
+  }
+
+  final <T> T call(Supplier<T> step) {
     lock.lock();
     try {
       if (hasEnded) {
-        throw new IllegalStateException(
-            "the transaction has ended; use it only inside the function passed to transact");
+        throw ended();
       }
       return step.get();
     } finally {

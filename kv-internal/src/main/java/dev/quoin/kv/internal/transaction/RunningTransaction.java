@@ -1,12 +1,14 @@
 package dev.quoin.kv.internal.transaction;
 
+import static dev.quoin.kv.internal.transaction.OwnWrites.decimal;
+import static dev.quoin.kv.internal.transaction.OwnWrites.sum;
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
@@ -15,6 +17,10 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.internal.call.StoreMember;
+import dev.quoin.kv.internal.transaction.OwnWrites.Added;
+import dev.quoin.kv.internal.transaction.OwnWrites.Change;
+import dev.quoin.kv.internal.transaction.OwnWrites.Removed;
+import dev.quoin.kv.internal.transaction.OwnWrites.Written;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.CounterValue;
 import dev.quoin.kv.spi.message.Edit;
@@ -28,63 +34,20 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt of a transaction function. It records reads and buffers writes. Not thread-safe. */
+/**
+ * An open transaction, or one attempt of a function. It records reads and buffers writes. Not
+ * thread-safe.
+ */
 final class RunningTransaction implements Transaction {
-  /** The placeholder version of an entry that is written but not yet committed. */
-  private static final Version UNCOMMITTED = new Version(0, 0);
-
   /** A lone read is not validated at commit, so a pool that cannot linearize it must reject it. */
   private static final ReadOptions LINEARIZABLE = ReadOptions.of(Consistency.LINEARIZABLE);
 
-  /** The most buffered writes in which a scan looks ahead for deletes, before each read. */
-  private static final long MAX_WINDOW = 16_384;
-
   private record EntryId(String keyspace, Bytes key) {}
-
-  /** A buffered write to one key. */
-  private sealed interface Change {}
-
-  private record Written(Bytes value, Expiry expiry) implements Change {}
-
-  private record Removed() implements Change {}
-
-  /** Increments of the stored counter. They are summed, except where the sum would overflow. */
-  private record Added(List<Long> deltas) implements Change {
-    Added plus(long delta) {
-      List<Long> all = new ArrayList<>(deltas);
-      long last = all.getLast();
-      if (delta > 0 ? last > Long.MAX_VALUE - delta : last < Long.MIN_VALUE - delta) {
-        all.add(delta);
-      } else {
-        all.set(all.size() - 1, last + delta);
-      }
-      return new Added(all);
-    }
-  }
-
-  /** The buffered writes of one keyspace, arranged so that a scan visits only those it passes. */
-  private static final class OwnWrites {
-    final NavigableMap<Bytes, Change> changes = new TreeMap<>();
-    final EmptiedRanges emptied = new EmptiedRanges();
-
-    /** Returns a view of the changes in a scan's range, in its order. */
-    NavigableMap<Bytes, Change> within(Scan scan) {
-      KeyRange range = scan.range();
-      Bytes from = Objects.requireNonNullElse(range.from(), Bytes.EMPTY);
-      NavigableMap<Bytes, Change> part =
-          range.to() == null
-              ? changes.tailMap(from, true)
-              : changes.subMap(from, true, range.to(), false);
-      return scan.isReverse() ? part.descendingMap() : part;
-    }
-  }
 
   private final TransactionalStore store;
   private final boolean isFirstAttempt;
@@ -176,8 +139,23 @@ final class RunningTransaction implements Transaction {
             : ((Check.RangeUnchanged) check).range().contains(id.key()));
   }
 
-  /** Ends the attempt and returns its commit request, or null if no commit is needed. */
-  Request.@Nullable Transact end() {
+  /** Returns whether there is nothing to check or to write. */
+  boolean isEmpty() {
+    return writes.isEmpty() && ranges.isEmpty() && reads.isEmpty();
+  }
+
+  boolean hasWrites() {
+    return !writes.isEmpty();
+  }
+
+  /** Returns whether one linearizable read, which needs no validation, is all that it has done. */
+  boolean hasReadAtMostOneKey() {
+    // A range needs validation, as it may span shards.
+    return writes.isEmpty() && ranges.isEmpty() && reads.size() < 2;
+  }
+
+  /** Ends the attempt and returns its commit request. */
+  Request.Transact end() {
     List<Check> checks = new ArrayList<>(ranges);
     for (EntryId id : reads.keySet()) {
       CounterBounds bounds = counters.get(id);
@@ -186,10 +164,7 @@ final class RunningTransaction implements Transaction {
 
     List<Request> steps = new ArrayList<>();
     writes.forEach((id, change) -> steps.addAll(unmerged.getOrDefault(id, steps(id, change))));
-    // A single linearizable read needs no validation. A range does, as it may span shards.
-    return steps.isEmpty() && ranges.isEmpty() && checks.size() < 2
-        ? null
-        : new Request.Transact(checks, steps, List.of());
+    return new Request.Transact(checks, steps, List.of());
   }
 
   /** Waits until the only read of an attempt that needs no commit, if any, is durable. */
@@ -239,9 +214,9 @@ final class RunningTransaction implements Transaction {
       counters.remove(id);
       return change == null
           ? entry
-          : Optional.ofNullable(applyWrite(key, change, entry.orElse(null)));
+          : Optional.ofNullable(ownWrites(keyspace).applyWrite(key, change, entry.orElse(null)));
     }
-    return Optional.ofNullable(applyWrite(key, change, null));
+    return Optional.ofNullable(ownWrites(keyspace).applyWrite(key, change, null));
   }
 
   /**
@@ -257,10 +232,7 @@ final class RunningTransaction implements Transaction {
 
   /** Returns whether reading an entry takes a request. */
   private boolean isUnknown(EntryId id) {
-    Change change = writes.get(id);
-    return !reads.containsKey(id)
-        && !prefetched.containsKey(id)
-        && (change == null || change instanceof Added);
+    return !reads.containsKey(id) && !prefetched.containsKey(id) && dependsOnStore(id);
   }
 
   /** See {@link Prefetcher}. */
@@ -272,37 +244,6 @@ final class RunningTransaction implements Transaction {
       reads.put(id, Optional.ofNullable(read.get(key)));
       prefetched.put(extraId, Optional.ofNullable(read.get(extra)));
     }
-  }
-
-  /** Returns a change as later calls see it: a put that has already expired acts as a delete. */
-  private @Nullable Change effectOf(@Nullable Change change) {
-    return change instanceof Written written
-            && written.expiry() instanceof Expiry.At at
-            && at.epochMillis() <= nowMillis
-        ? new Removed()
-        : change;
-  }
-
-  /** Applies a buffered write to an entry. Returns null for a delete. */
-  private @Nullable Entry applyWrite(Bytes key, Change change, @Nullable Entry entry) {
-    if (effectOf(change) instanceof Written written) {
-      return new Entry(key, written.value(), UNCOMMITTED);
-    } else if (change instanceof Added added) {
-      Bytes value = entry == null ? decimal(0) : entry.value();
-      for (long delta : added.deltas()) {
-        value = sum(key, value, delta);
-      }
-      return new Entry(key, value, UNCOMMITTED);
-    }
-    return null;
-  }
-
-  private static Bytes sum(Bytes key, Bytes value, long delta) {
-    return decimal(new Edit.Increment(delta).addTo(key, value));
-  }
-
-  private static Bytes decimal(long number) {
-    return Bytes.utf8(Long.toString(number));
   }
 
   @Override
@@ -325,139 +266,78 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public Page scan(String keyspace, Scan scan) {
+    return scanAll(keyspace, List.of(scan)).getFirst();
+  }
+
+  @Override
+  public List<Page> scanAll(String keyspace, List<Scan> scans) {
+    return scanAll(keyspace, scans, ranges);
+  }
+
+  /** Like {@link #scanAll(String, List)}, but the commit does not depend on the result. */
+  List<Page> scanAllUnchecked(String keyspace, List<Scan> scans) {
+    return scanAll(keyspace, scans, null);
+  }
+
+  private List<Page> scanAll(String keyspace, List<Scan> scans, @Nullable List<Check> checks) {
     OwnWrites own = ownWrites(keyspace);
-    List<Entry> entries = new ArrayList<>();
-    KeyRange rest = scan.range().isEmpty() ? null : scan.range();
-    long window = Math.min(scan.limit(), MAX_WINDOW) + 1;
-    boolean isPageFull = false;
-    while (rest != null && entries.size() < scan.limit()) {
-      long left = scan.limit() == Long.MAX_VALUE ? scan.limit() : scan.limit() - entries.size();
-      Scan part = scan.within(rest).limit(left);
-      KeyRange emptied = own.emptied.atStartOf(rest, scan.isReverse());
-      if (emptied != null) {
-        rest = beyond(part, emptied);
-      } else if (isPageFull) {
-        return new Page(entries, part);
-      } else {
-        // Entries that this transaction has deleted do not count toward the limit.
-        long deleted = own.within(part).values().stream().limit(window).filter(this::hides).count();
-        Scan wider = part.limit(left + Math.min(deleted, Long.MAX_VALUE - left));
-        Page stored = store.keyspace(keyspace).scan(wider.with(ReadOptions.DEFAULT));
-        rest = beyond(part, merge(keyspace, part.within(covered(wider, stored)), stored, entries));
-        isPageFull = stored.next() != null && !entries.isEmpty();
-        window = Math.min(2 * window, MAX_WINDOW);
+    List<MergedScan> all = new ArrayList<>(scans.size());
+    scans.forEach(scan -> all.add(new MergedScan(keyspace, scan, own, checks)));
+    for (List<MergedScan> open = all; !open.isEmpty(); ) {
+      open = readOnce(keyspace, open);
+    }
+    return all.stream().map(MergedScan::page).toList();
+  }
+
+  /** Reads one page of the store for each scan that needs one, and returns those scans. */
+  private List<MergedScan> readOnce(String keyspace, List<MergedScan> scans) {
+    List<MergedScan> readers = new ArrayList<>(scans.size());
+    List<Scan> requests = new ArrayList<>(scans.size());
+    for (MergedScan scan : scans) {
+      if (scan.nextRead() instanceof Scan request) {
+        readers.add(scan);
+        requests.add(request);
       }
     }
-    return new Page(entries, null);
+    List<Page> pages = requests.isEmpty() ? List.of() : store.scanAll(keyspace, requests);
+    for (int i = 0; i < pages.size(); i++) {
+      readers.get(i).accept(requests.get(i), pages.get(i));
+    }
+    return readers;
+  }
+
+  /** Like {@link #getAll}, but reads the latest entries, and the commit does not depend on them. */
+  Map<Bytes, Entry> getAllUnchecked(String keyspace, Collection<Bytes> keys) {
+    List<Bytes> stored =
+        keys.stream().filter(key -> dependsOnStore(new EntryId(keyspace, key))).distinct().toList();
+    Map<Bytes, Entry> read =
+        stored.isEmpty() ? Map.of() : store.keyspace(keyspace).getAll(stored, LINEARIZABLE);
+    Map<Bytes, Entry> entries = new LinkedHashMap<>();
+    for (Bytes key : keys) {
+      Change change = writes.get(new EntryId(keyspace, key));
+      Entry entry =
+          change == null
+              ? read.get(key)
+              : ownWrites(keyspace).applyWrite(key, change, read.get(key));
+      if (entry != null) {
+        entries.put(key, entry);
+      }
+    }
+    return entries;
+  }
+
+  private boolean dependsOnStore(EntryId id) {
+    Change change = writes.get(id);
+    return change == null || change instanceof Added;
   }
 
   private OwnWrites ownWrites(String keyspace) {
-    return byKeyspace.computeIfAbsent(keyspace, name -> new OwnWrites());
-  }
-
-  private boolean hides(@Nullable Change change) {
-    return effectOf(change) instanceof Removed;
-  }
-
-  /**
-   * Applies the buffered writes to a page of the store, and adds the result to {@code into}.
-   *
-   * @param scan has the range that the page covers
-   * @return the part of that range that the result depends on, which the commit will check
-   */
-  private KeyRange merge(String keyspace, Scan scan, Page stored, List<Entry> into) {
-    OwnWrites own = ownWrites(keyspace);
-    NavigableMap<Bytes, Change> changes = own.within(scan);
-    List<Entry> found = stored.entries();
-    List<Entry> merged = new ArrayList<>();
-    int passed = 0;
-    boolean beginsDeleted = false;
-    Map.Entry<Bytes, Change> write = changes.firstEntry();
-    while (merged.size() < scan.limit() && (write != null || passed < found.size())) {
-      Entry entry = passed < found.size() ? found.get(passed) : null;
-      if (write == null || (entry != null && precedes(scan, entry.key(), write.getKey()))) {
-        merged.add(found.get(passed++));
-        continue;
-      }
-      Bytes key = write.getKey();
-      Entry old = entry != null && entry.key().equals(key) ? found.get(passed++) : null;
-      if (hides(write.getValue())) {
-        beginsDeleted |= merged.isEmpty();
-      } else if (scan.isKeysOnly()) {
-        merged.add(new Entry(key, Bytes.EMPTY, UNCOMMITTED));
-      } else {
-        merged.add(applyInScan(keyspace, key, write.getValue(), old));
-      }
-      write = changes.higherEntry(key);
-    }
-    into.addAll(merged);
-
-    KeyRange seen = covered(scan, new Page(merged, null));
-    long digest = found.stream().limit(passed).mapToLong(Check::digest).sum();
-    ranges.add(new Check.RangeUnchanged(keyspace, seen, passed, digest));
-    if (beginsDeleted) {
-      own.emptied.add(merged.isEmpty() ? seen : before(scan, merged.get(0).key()));
-    }
-    return seen;
-  }
-
-  /** Applies a put or an increment. A failure ends the scan, but has revealed the stored entry. */
-  private Entry applyInScan(String keyspace, Bytes key, Change change, @Nullable Entry stored) {
-    try {
-      return Objects.requireNonNull(applyWrite(key, change, stored));
-    } catch (KvException e) {
-      ranges.add(new Check.Unchanged(keyspace, key, stored == null ? null : stored.version()));
-      throw e;
-    }
-  }
-
-  private static boolean precedes(Scan scan, Bytes key, Bytes other) {
-    return scan.isReverse() ? key.compareTo(other) > 0 : key.compareTo(other) < 0;
-  }
-
-  /** Returns the part of the scan's range that it passes before a key. */
-  private static KeyRange before(Scan scan, Bytes key) {
-    return scan.isReverse()
-        ? new KeyRange(KeyRange.after(key), scan.range().to())
-        : new KeyRange(scan.range().from(), key);
-  }
-
-  /** Returns what remains of the scan's range after a range at its start, or null if nothing. */
-  private static @Nullable KeyRange beyond(Scan scan, KeyRange passed) {
-    Bytes edge = scan.isReverse() ? passed.from() : passed.to();
-    KeyRange rest =
-        scan.isReverse()
-            ? new KeyRange(scan.range().from(), edge)
-            : new KeyRange(edge, scan.range().to());
-    return edge == null || rest.isEmpty() ? null : rest;
-  }
-
-  /** Returns the part of the scan's range that the page covers completely. */
-  private static KeyRange covered(Scan scan, Page page) {
-    KeyRange range = scan.range();
-    Scan next = page.next();
-    List<Entry> entries = page.entries();
-    if (next != null) {
-      return scan.isReverse()
-          ? new KeyRange(next.range().to(), range.to())
-          : new KeyRange(range.from(), next.range().from());
-    }
-    if (entries.size() < scan.limit()) {
-      return range;
-    }
-    Bytes last = entries.getLast().key();
-    return scan.isReverse()
-        ? new KeyRange(last, range.to())
-        : new KeyRange(range.from(), KeyRange.after(last));
+    return byKeyspace.computeIfAbsent(keyspace, name -> new OwnWrites(nowMillis));
   }
 
   private void write(EntryId id, Change change) {
     writes.put(id, change);
-    OwnWrites own = ownWrites(id.keyspace());
-    own.changes.put(id.key(), change);
-    if (!hides(change)) {
-      own.emptied.remove(id.key());
-    }
+    ownWrites(id.keyspace()).put(id.key(), change);
   }
 
   @Override
@@ -470,7 +350,8 @@ final class RunningTransaction implements Transaction {
       unmerged.remove(id);
     }
     // A merged write carries the expiry that the earlier ones left.
-    Change before = expiry instanceof Expiry.Kept ? effectOf(writes.get(id)) : null;
+    Change before =
+        expiry instanceof Expiry.Kept ? ownWrites(keyspace).effectOf(writes.get(id)) : null;
     Expiry effective =
         before instanceof Written written
             ? written.expiry()
@@ -489,7 +370,7 @@ final class RunningTransaction implements Transaction {
   @Override
   public void increment(String keyspace, Bytes key, long delta) {
     EntryId id = new EntryId(keyspace, key);
-    Change before = effectOf(writes.get(id));
+    Change before = ownWrites(keyspace).effectOf(writes.get(id));
     Change sum = before == null ? new Added(List.of(delta)) : add(key, before, delta);
     followEarlierWrite(id, new Added(List.of(delta)));
     write(id, sum);
@@ -515,7 +396,7 @@ final class RunningTransaction implements Transaction {
     }
     EntryId id = new EntryId(keyspace, key);
     Change change = writes.get(id);
-    boolean dependsOnStore = change == null || change instanceof Added;
+    boolean dependsOnStore = dependsOnStore(id);
     CounterBounds bounds = reads.containsKey(id) ? counters.get(id) : CounterBounds.ANY;
 
     // Like any read, this get drops the bounds in favor of a version check. They are put back only

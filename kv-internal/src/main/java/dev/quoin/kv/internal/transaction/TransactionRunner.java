@@ -3,6 +3,7 @@ package dev.quoin.kv.internal.transaction;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
@@ -123,7 +124,7 @@ public final class TransactionRunner {
                 .call(() ->
                     EscapedWrites.detectIn(transaction.escapedReads(), () -> work.apply(shared)));
       } finally {
-        shared.end();
+        var _ = shared.end();
       }
       return () -> result;
     } catch (Exception | AssertionError e) {
@@ -153,20 +154,17 @@ public final class TransactionRunner {
    */
   private @Nullable Check end(
       RunningTransaction transaction, long nanos, long marginNanos, @Nullable Check earlier) {
-    Request.Transact commit = transaction.end();
-    if (commit
-        == null) { // No conflict can arise, so the time that the function has taken does not count.
+    if (transaction.hasReadAtMostOneKey()) {
+      // No conflict can arise, so the time that the function has taken does not count.
       transaction.awaitDurableRead(timeout.toNanos());
       return null;
-    } else if (earlier != null
-        && nanos < marginNanos
-        && !RequestType.isReadOnlyTransaction(commit)) {
+    }
+    Request.Transact commit = transaction.end();
+    if (earlier != null && nanos < marginNanos && !RequestType.isReadOnlyTransaction(commit)) {
       throw conflictTimeout(earlier, null);
     }
     try {
-      Response.Transacted done = store.commit(commit, nanos);
-      int failed = reportNested(commit, done).failedCheck();
-      return failed == Response.Transacted.SUCCEEDED ? null : commit.checks().get(failed);
+      return send(commit, nanos);
     } catch (KvException e) {
       boolean isTimeout =
           e.code() == ErrorCode.DEADLINE_EXCEEDED && e.outcome() == Outcome.NOT_APPLIED;
@@ -184,6 +182,30 @@ public final class TransactionRunner {
                           ? e.getMessage()
                           : "its function took longer; split the work, or raise the timeout"),
               e);
+    }
+  }
+
+  /** Returns the check that failed, or null on success. */
+  private @Nullable Check send(Request.Transact commit, long nanos) {
+    int failed = reportNested(commit, store.commit(commit, nanos)).failedCheck();
+    return failed == Response.Transacted.SUCCEEDED ? null : commit.checks().get(failed);
+  }
+
+  /** Implements {@link dev.quoin.kv.Kv#begin}. */
+  public OpenTransaction begin() {
+    return new TransactionHandle(this, store, platform.clock(), timeout);
+  }
+
+  /**
+   * Commits an open transaction. Even a single read is validated, because the transaction may have
+   * outlived the power loss that took its value back.
+   */
+  void commitOnce(Request.Transact commit, long nanos) {
+    Check conflict = send(commit, nanos);
+    if (conflict != null) {
+      throw KvException.notApplied(
+          ErrorCode.CONFLICT,
+          name(conflict) + ": changed after the transaction had read it; begin a new one");
     }
   }
 

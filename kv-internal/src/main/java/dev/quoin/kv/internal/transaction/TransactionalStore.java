@@ -2,14 +2,19 @@ package dev.quoin.kv.internal.transaction;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.internal.call.BlockingKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
 
 /**
  * The store operations that {@code TransactionRunner} needs. Implementations must be thread-safe.
@@ -24,6 +29,24 @@ public interface TransactionalStore {
    */
   default Keyspace validatedReads(String name) {
     return keyspace(name);
+  }
+
+  /** Reads one page of each scan. A remote store reads them concurrently. */
+  default List<Page> scanAll(String name, List<Scan> scans) {
+    Keyspace keyspace = keyspace(name);
+    return keyspace instanceof BlockingKeyspace remote
+        ? remote.scanAll(scans)
+        : scans.stream().map(keyspace::scan).toList();
+  }
+
+  /**
+   * Starts to ask for the current number of a keyspace. The result waits for the answer, which is 0
+   * if the keyspace does not exist or the store has no numbers.
+   *
+   * @param nanos the time limit in nanoseconds
+   */
+  default IntSupplier askKeyspaceNumber(String name, long nanos) {
+    return () -> 0;
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
@@ -182,6 +183,58 @@ final class KeyCallers {
     @Override
     public void freeSpace() {
       tenant.kv().inTransaction(tx -> tx.delete(KEYSPACE, key));
+    }
+  }
+
+  /**
+   * Keeps each transaction open from one round to the next, and so through the events. Nobody else
+   * writes its key, so only the loss of the keyspace is a conflict.
+   */
+  static final class Handles extends OfKeys {
+    private @Nullable OpenTransaction open;
+    private Optional<Entry> seen = Optional.empty();
+
+    Handles(OrdinaryTenant tenant) {
+      super(tenant);
+    }
+
+    @Override
+    public void round(String id) {
+      OpenTransaction earlier = open;
+      open = null;
+      Bytes value = value(id);
+      if (earlier == null || !commitUnlessLost(earlier, value)) {
+        keyspace.put(key, value);
+      }
+      OpenTransaction next = tenant.kv().begin();
+      List<Scan> scans = List.of(Scan.prefix(key), Scan.prefix(counter));
+      assertThat(next.unchecked().scanAll(KEYSPACE, scans).getFirst().entries())
+          .extracting(Entry::value)
+          .containsExactly(value);
+      seen = next.get(KEYSPACE, key);
+      open = next;
+    }
+
+    private boolean commitUnlessLost(OpenTransaction tx, Bytes value) {
+      tx.put(KEYSPACE, key, value);
+      tx.increment(KEYSPACE, counter, 1);
+      try {
+        tx.commit();
+        return true;
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.CONFLICT) {
+          throw e;
+        }
+        assertThat(keyspace.get(key)).as("the entry after %s", e).isNotEqualTo(seen);
+        return false;
+      }
+    }
+
+    @Override
+    public void read() {
+      try (OpenTransaction tx = tenant.kv().begin()) {
+        assertThat(tx.unchecked().get(KEYSPACE, utf8("absent"))).isEmpty();
+      }
     }
   }
 

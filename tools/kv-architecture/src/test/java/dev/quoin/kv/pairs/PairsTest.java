@@ -23,6 +23,7 @@ final class PairsTest {
           entry("quiet-client", KeyCallers.QuietClient::new),
           entry("swaps", KeyCallers.Swaps::new),
           entry("transactions", KeyCallers.Transactions::new),
+          entry("handles", KeyCallers.Handles::new),
           entry("snapshots", KeyCallers.Snapshots::new),
           entry("watches", KeyCallers.Watches::new),
           entry("locks", KeyCallers.Locks::new),

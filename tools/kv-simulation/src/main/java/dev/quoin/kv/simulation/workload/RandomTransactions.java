@@ -7,6 +7,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
@@ -42,6 +43,7 @@ public final class RandomTransactions implements Runnable {
   private static final int LISTS = 6;
   private static final int MAX_LISTS_PER_TRANSACTION = 3;
   private static final int MAX_PAUSE_NANOS = 40_000_000;
+  private static final int HANDLE_EVERY = 5;
 
   private final String name;
   private final Kv kv;
@@ -149,16 +151,37 @@ public final class RandomTransactions implements Runnable {
       Bytes suffix = utf8(TransactionHistory.append("", id));
       kv.keyspace(Kv.DEFAULT_KEYSPACE).append(utf8(list), suffix);
     } else {
-      kv.transact(tx -> {
-        begin();
-        if (kind == 2) {
-          read.putAll(scan(tx, lists));
-          append(tx, list, id);
-        } else {
-          readAndAppend(tx, id);
-        }
-        return id;
-      });
+      Consumer<Transaction> work =
+          tx -> {
+            begin();
+            if (kind == 2) {
+              read.putAll(scan(tx, lists));
+              append(tx, list, id);
+            } else {
+              readAndAppend(tx, id);
+            }
+          };
+      if (calls % HANDLE_EVERY == 0) {
+        inHandle(work);
+      } else {
+        kv.inTransaction(work);
+      }
+    }
+  }
+
+  /** Keeps the transaction open for a while, so that faults and other clients come in between. */
+  private void inHandle(Consumer<Transaction> work) {
+    OpenTransaction tx = kv.begin();
+    try {
+      work.accept(tx);
+      around.rest().accept(Duration.ofNanos(random.nextLong(10L * MAX_PAUSE_NANOS)));
+      if (appended.isEmpty()) {
+        tx.close();
+      } else {
+        tx.commit();
+      }
+    } finally {
+      tx.rollback();
     }
   }
 

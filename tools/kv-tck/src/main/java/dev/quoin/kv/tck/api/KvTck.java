@@ -67,6 +67,13 @@ public abstract class KvTck {
   }
 
   @Nested
+  class Handles extends HandleSuite {
+    Handles() {
+      super(KvTck.this);
+    }
+  }
+
+  @Nested
   class Watches extends WatchSuite {
     Watches() {
       super(KvTck.this);

@@ -6,10 +6,13 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.Page;
+import dev.quoin.kv.Reads;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TypedTransaction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -71,6 +74,7 @@ final class FunctionSteps {
 
   private final Inputs inputs;
   private final boolean isAsync;
+  private final boolean usesHandle;
   private final @Nullable Rival rival;
 
   /** The keys of the calls so far. Later calls prefer them, so that they build on each other. */
@@ -79,7 +83,9 @@ final class FunctionSteps {
   /** Chooses how one function runs. */
   FunctionSteps(Inputs inputs) {
     this.inputs = inputs;
-    this.isAsync = inputs.oneIn(6);
+    int kind = inputs.below(6);
+    this.isAsync = kind == 0;
+    this.usesHandle = kind > 3;
     this.rival =
         inputs.oneIn(4)
             ? new Rival(
@@ -97,7 +103,7 @@ final class FunctionSteps {
         inputs.some(8, this::call),
         calls ->
             new Step(
-                Step.call(isAsync ? "transactAsync" : "transact", calls)
+                Step.call(isAsync ? "transactAsync" : usesHandle ? "begin" : "transact", calls)
                     + (rival == null ? "" : " racing with " + rival)
                     + (checksAfterwards ? ", then read its keys" : ""),
                 run -> {
@@ -128,8 +134,36 @@ final class FunctionSteps {
         replay(() ->
             isAsync
                 ? run.stack.await(run.kv().transactAsync(function))
-                : run.kv().transact(function));
+                : usesHandle ? inHandle(run.kv(), function) : run.kv().transact(function));
     run.check(draft -> calls.stream().map(call -> call.onModel.apply(run, draft)).toList(), result);
+  }
+
+  /** Retries as a framework would. */
+  private static List<Object> inHandle(Kv kv, Function<Transaction, List<Object>> function) {
+    for (boolean isFirst = true; ; isFirst = false) {
+      OpenTransaction tx = kv.begin();
+      try {
+        List<Object> results = function.apply(tx);
+        if (isFirst) {
+          tx.commit();
+        } else {
+          tx.commit(Duration.ofSeconds(30));
+        }
+        return results;
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.CONFLICT) {
+          throw e;
+        }
+      } finally {
+        tx.rollback();
+        tx.close();
+      }
+    }
+  }
+
+  /** The plain reads of a handle are unchecked, unless a rival would tell the difference. */
+  private Reads reads(Transaction tx) {
+    return rival == null && tx instanceof OpenTransaction open ? open.unchecked() : tx;
   }
 
   /**
@@ -189,13 +223,14 @@ final class FunctionSteps {
           new Call(
               Step.call(on + "get", key),
               (run, draft) -> draft.get(id),
-              (run, tx) -> isTyped ? typed(run, tx, name).get(key) : tx.get(name, key));
+              (run, tx) -> isTyped ? typed(run, tx, name).get(key) : reads(tx).get(name, key));
       case 1 -> {
         List<Bytes> keys = inputs.some(4, inputs::key);
         yield new Call(
             Step.call(on + "getAll", keys),
             (run, draft) -> draft.getAll(name, keys),
-            (run, tx) -> isTyped ? typed(run, tx, name).getAll(keys) : tx.getAll(name, keys));
+            (run, tx) ->
+                isTyped ? typed(run, tx, name).getAll(keys) : reads(tx).getAll(name, keys));
       }
       case 2, 3, 4 -> {
         Argument<Scan> scan = inputs.scanWithoutOptions();
@@ -207,7 +242,7 @@ final class FunctionSteps {
                     scan.in(run),
                     page ->
                         checkFilled(
-                            isTyped ? typed(run, tx, name).scan(page) : tx.scan(name, page))));
+                            isTyped ? typed(run, tx, name).scan(page) : scan(tx, name, page))));
       }
       case 5 ->
           Call.write(
@@ -252,6 +287,14 @@ final class FunctionSteps {
                 : (run, tx) -> tx.increment(name, key, delta));
       }
     };
+  }
+
+  private Page scan(Transaction tx, String name, Scan scan) {
+    Reads reads = reads(tx);
+    if (scan.isKeysOnly()) {
+      return reads.scanAll(name, List.of(Scan.all().limit(1).keysOnly(), scan)).getLast();
+    }
+    return reads instanceof Transaction checked ? checked.scan(name, scan) : reads.scan(name, scan);
   }
 
   private Object checkFilled(Object page) {

@@ -7,6 +7,8 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.OpenReadView;
+import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Route;
 import dev.quoin.kv.Transaction;
@@ -38,6 +40,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,11 +104,21 @@ public final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
+    return SnapshotView.run(this, keyspaces, lifetime, work);
+  }
+
+  @Override
+  public OpenReadView openView(Set<String> keyspaces, Duration lifetime) {
     SnapshotView.Requests requests =
         (request, time) ->
             cluster.await(
                 deadlines.track("a snapshot request", time, client.snapshot(request, time)));
-    return SnapshotView.run(this, requests, TIMEOUT, keyspaces, lifetime, work);
+    return SnapshotView.open(this, requests, TIMEOUT, keyspaces, lifetime);
+  }
+
+  @Override
+  public OpenTransaction begin() {
+    return transactions.begin();
   }
 
   @Override
@@ -151,6 +164,13 @@ public final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   @Override
   public Keyspace keyspace(String name) {
     return new Blocking(client.keyspace(name));
+  }
+
+  @Override
+  public IntSupplier askKeyspaceNumber(String name, long nanos) {
+    RemoteKeyspace remote = (RemoteKeyspace) client.keyspace(name);
+    var call = remote.send(new Request.GetKeyspace(name), Duration.ofNanos(nanos));
+    return () -> ((Response.Defined) cluster.await(call)).number();
   }
 
   @Override
