@@ -147,24 +147,6 @@ final class EmbeddedTransactions implements TransactionalStore {
     }
   }
 
-  /**
-   * Executes a transaction without writes, whose caller will write if a check fails. That outcome
-   * is therefore a plain read. Otherwise, only the checked keys are durable on return.
-   */
-  Result readBeforeWrite(Request.Transact request, Deadline deadline) {
-    Result result = new EmbeddedTransactions(store, store.cleanup).execute(request, null, deadline);
-    if (result instanceof Result.Transacted done && done.failedCheck() < 0) {
-      for (Check check : request.checks()) {
-        if (check instanceof Check.OfKey one) {
-          awaitDurable(one.keyspace(), one.key(), deadline.remainingNanos());
-        } else {
-          Commit.awaitEarlier(store, store.locks.all(), group, deadline);
-        }
-      }
-    }
-    return result;
-  }
-
   @Override
   public Keyspace keyspace(String name) {
     Arguments.checkKeyspace(name);

@@ -1,8 +1,10 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.api.internal.DurableReads.Ends;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ScannedExpiries;
@@ -17,11 +19,12 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -245,10 +248,7 @@ public final class StoreService implements AutoCloseable {
     if (!(write instanceof Request.Transact transaction)) {
       return writes(String.valueOf(write.keyspace())).execute(write, receipt, group, deadline);
     }
-    EmbeddedTransactions transactions = new EmbeddedTransactions(store, group);
-    return context.isValidated() && RequestType.isReadOnlyTransaction(write)
-        ? transactions.readBeforeWrite(transaction, deadline)
-        : transactions.execute(transaction, receipt, deadline);
+    return new EmbeddedTransactions(store, group).execute(transaction, receipt, deadline);
   }
 
   KeyspaceWrites writes(String keyspace) {
@@ -340,23 +340,38 @@ public final class StoreService implements AutoCloseable {
   }
 
   /**
-   * Executes a read on which a write may depend, and answers as {@link #submit} does. If the caller
+   * Executes a get on which a write may depend, and answers as {@link #submit} does. If the caller
    * then finds nothing to write, it has thus seen only what is durable.
+   *
+   * @param ends the state of the keys for which the answer waits, or null for any
    */
   @Internal
-  public void submitRead(RequestContext context, Request read, RequestService.Caller caller) {
+  public void submitRead(
+      RequestContext context, Request read, @Nullable Ends ends, RequestService.Caller caller) {
     SyncGroup.submit(
         store,
         group -> {
           Response response = execute(context, read);
           writes(String.valueOf(read.keyspace()))
               .awaitEarlier(
-                  List.of(Objects.requireNonNull(read.key())),
+                  keysThatEnd(read, response, ends),
                   group,
                   context.remainingNanos(store.clock.nanos()));
           return response;
         },
         new CallerAnswer(caller));
+  }
+
+  private static List<Bytes> keysThatEnd(Request read, Response response, @Nullable Ends ends) {
+    List<Bytes> keys = RequestType.keys(read);
+    if (ends != null && response instanceof Response.Found found) {
+      return ends.with(found.entry() != null) ? keys : List.of();
+    } else if (ends != null && response instanceof Response.Entries found) {
+      Set<Bytes> present = new HashSet<>();
+      found.entries().forEach(entry -> present.add(entry.key()));
+      return keys.stream().filter(key -> ends.with(present.contains(key))).toList();
+    }
+    return keys;
   }
 
   private record CallerAnswer(RequestService.Caller caller) implements SyncGroup.Answer<Response> {

@@ -2,10 +2,12 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.api.internal.DurableReads.Ends;
 import dev.quoin.kv.core.PagedScan;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.StoreService;
+import dev.quoin.kv.internal.call.DurabilityTokens;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -40,7 +42,10 @@ final class StandaloneRequests implements RequestService {
         if (syncsWithoutThread(context, request)) {
           store.submit(context, request, caller);
         } else if (!request.isWrite() && request.key() != null && caller.mayWriteNext()) {
-          store.submitRead(context, request, caller);
+          store.submitRead(context, request, null, caller);
+        } else if ((request instanceof Request.Get || request instanceof Request.GetAll)
+            && DurabilityTokens.parse(context.readToken()) instanceof Ends ends) {
+          store.submitRead(context, request, ends, caller);
         } else if (context.trace() != null && request.isWrite()) {
           caller.answer(executeTraced(context, request));
         } else {

@@ -12,11 +12,9 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +33,10 @@ final class CallResults implements CallObserver {
   public void ended(Request request, @Nullable Response response) {
     if (request instanceof Request.ReadSnapshot snapshot) {
       ended(snapshot.read(), response);
-    } else if (request instanceof Request.Transact transaction
-        && response instanceof Response.Transacted done
-        && RequestType.isReadOnlyTransaction(transaction)) {
-      read(transaction, done);
     } else if (request.isWrite()) {
       invalidate(request);
       if (request instanceof Request.Transact transaction) {
-        checked(transaction, response, Set.of());
+        checked(transaction, response);
       }
     } else if (response != null && slots.keyspace().equals(request.keyspace())) {
       read(request, response);
@@ -63,25 +57,8 @@ final class CallResults implements CallObserver {
     }
   }
 
-  private void read(Request.Transact transaction, Response.Transacted done) {
-    boolean hasSucceeded = done.failedCheck() == Response.Transacted.SUCCEEDED;
-    List<Request> reads = hasSucceeded ? transaction.then() : transaction.otherwise();
-    Set<Bytes> seen = new HashSet<>();
-    for (int i = 0; i < reads.size(); i++) {
-      Request read = reads.get(i);
-      if (slots.keyspace().equals(read.keyspace())) {
-        read(read, done.responses().get(i));
-        seen.addAll(RequestType.keys(read));
-      }
-    }
-    checked(transaction, done, seen);
-  }
-
-  /**
-   * A range check adds nothing to the scan that it comes from, nor a failed one to a key that was
-   * {@code seen}.
-   */
-  private void checked(Request.Transact transaction, @Nullable Response response, Set<Bytes> seen) {
+  /** A range check adds nothing to the scan that it comes from. */
+  private void checked(Request.Transact transaction, @Nullable Response response) {
     boolean hasSucceeded =
         response instanceof Response.Transacted result
             && result.failedCheck() == Response.Transacted.SUCCEEDED;
@@ -89,7 +66,7 @@ final class CallResults implements CallObserver {
       if (check instanceof Check.OfKey one && slots.keyspace().equals(one.keyspace())) {
         if (hasSucceeded && one instanceof Check.Unchanged unchanged) {
           slots.observe(one.key(), unchanged.version());
-        } else if (!seen.contains(one.key())) {
+        } else {
           slots.invalidate(one.key());
         }
       }

@@ -132,7 +132,10 @@ final class CallBatch extends StagedCall implements Reply {
           platform.scheduler().schedule(this::cancel, Duration.ofNanos(Math.max(0, leftNanos / 2)));
     }
     // The batch may skip its quorum round only if each of its gets may.
-    RequestContext context = RequestContext.until(earliestNanos).withValidated(areAllValidated);
+    RequestContext context =
+        RequestContext.until(earliestNanos)
+            .withValidated(areAllValidated)
+            .withRoute(0, calls.getFirst().context.readToken());
     attach(nextStage(), chain.call(context, request, this));
     calls.forEach(call -> call.sent.complete(true));
     return true;

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.call;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClientListener;
@@ -85,6 +86,13 @@ public final class Calls {
     Interceptor flagging =
         (context, request, reply) -> first.call(context.withValidated(true), request, reply);
     return new Calls(flagging, observed, clock, callTracer, callbacks, accepted, listener);
+  }
+
+  /** Returns a copy whose calls carry a read token, unless a router replaces it with its own. */
+  public Calls withReadToken(Bytes token) {
+    Interceptor adding =
+        (context, request, reply) -> first.call(context.withRoute(0, token), request, reply);
+    return new Calls(adding, observed, clock, callTracer, callbacks, accepted, listener);
   }
 
   /** Returns a future for a call that has not started. */

@@ -13,9 +13,11 @@ import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Usage;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.api.internal.DurableReads;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.internal.call.AcceptedCalls;
+import dev.quoin.kv.internal.call.DurabilityTokens;
 import dev.quoin.kv.internal.call.Edits;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.internal.status.Facts;
@@ -80,6 +82,11 @@ public final class ClientAsyncKeyspace implements Edits.Async {
 
   ClientAsyncKeyspace validatedReads() {
     return new ClientAsyncKeyspace(calls.validated(), name, timeout);
+  }
+
+  /** Returns a view for the gets of a call that may write to a standalone node. */
+  ClientAsyncKeyspace durableIf(DurableReads.Ends ends) {
+    return new ClientAsyncKeyspace(calls.withReadToken(DurabilityTokens.of(ends)), name, timeout);
   }
 
   /** Asks a node for the id of its standalone store, or else of its cluster. */

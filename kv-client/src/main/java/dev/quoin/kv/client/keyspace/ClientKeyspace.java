@@ -109,16 +109,16 @@ public final class ClientKeyspace extends BlockingKeyspace
 
   @Override
   public Optional<Entry> getToWrite(Bytes key, Ends ends) {
-    Map<Bytes, Entry> found = durableReads().tryRead(List.of(key), key, ends);
-    return found == null
-        ? DurableReads.super.getToWrite(key, ends)
-        : Optional.ofNullable(found.get(key));
+    return maps.isStandalone()
+        ? await(awaited.durableIf(ends).get(key, ReadOptions.DEFAULT))
+        : DurableReads.super.getToWrite(key, ends);
   }
 
   @Override
   public Map<Bytes, Entry> getAllToWrite(List<Bytes> keys, Bytes decisive, Ends ends) {
-    Map<Bytes, Entry> found = durableReads().tryRead(keys, decisive, ends);
-    return found == null ? DurableReads.super.getAllToWrite(keys, decisive, ends) : found;
+    return maps.isStandalone()
+        ? await(awaited.durableIf(ends).getAll(keys, ReadOptions.DEFAULT))
+        : DurableReads.super.getAllToWrite(keys, decisive, ends);
   }
 
   private ClientDurableReads durableReads() {

@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param isValidated whether this is a linearizable get whose result a transaction's commit will
  *     validate, so that a stale one costs only another attempt. If the request has a map epoch, the
  *     shard's leader answers without a quorum round, at the position of the read token or later.
- *     Any other node redirects it. On a transaction without writes, it says that the client will
- *     write if a check fails, so a standalone node then answers without waiting for the disk. A
- *     transport may drop the flag, which only costs that round or wait
+ *     Any other node redirects it. A transport may drop the flag, which only costs that round
  */
 public record RequestContext(
     long deadlineNanos,
