@@ -141,7 +141,7 @@ final class StripedLocks {
     }
     try {
       boolean isLocked =
-          Thread.currentThread().isVirtual() && !holdsAny()
+          (Thread.currentThread().isVirtual() && !holdsAny())
               ? tryLockInTurn(lock, queue, nanos)
               : lock.tryLock(nanos, TimeUnit.NANOSECONDS);
       if (!isLocked) {
