@@ -294,7 +294,8 @@ final class RunningTransaction implements Transaction {
     List<MergedScan> readers = new ArrayList<>(scans.size());
     List<Scan> requests = new ArrayList<>(scans.size());
     for (MergedScan scan : scans) {
-      if (scan.nextRead() instanceof Scan request) {
+      Scan request = scan.nextRead();
+      if (request != null) {
         readers.add(scan);
         requests.add(request);
       }
