@@ -142,6 +142,39 @@ class ManualTest {
   }
 
   @Test
+  void performancePageComparesAnEmbeddedStoreWithSqlite() throws Exception {
+    Rounds rounds = rounds("sqlite.json");
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(
+        List.of(
+            "load",
+            "Quoin",
+            "SQLite",
+            "Quoin relative to SQLite",
+            "Quoin, p50 / p99 µs",
+            "SQLite, p50 / p99 µs"));
+    for (Result sqlite : rounds.medians()) {
+      if (sqlite.get(Label.STORE).equals("sqlite")) {
+        String load = sqlite.get(Label.LOAD);
+        Result quoin = rounds.median(Map.of(Label.LOAD, load, Label.STORE, "quoin"));
+        rows.add(
+            List.of(
+                load,
+                Numbers.count(quoin.get(Metric.RATE)),
+                Numbers.count(sqlite.get(Metric.RATE)),
+                Numbers.ratio(quoin.get(Metric.RATE) / sqlite.get(Metric.RATE)),
+                latencies(quoin),
+                latencies(sqlite)));
+      }
+    }
+    expectTable("sqlite.json", rows);
+  }
+
+  private static String latencies(Result result) {
+    return Numbers.count(result.get(Metric.P50)) + " / " + Numbers.count(result.get(Metric.P99));
+  }
+
+  @Test
   void readmeQuotesTheRatiosToPostgres() throws Exception {
     assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
         .contains(
