@@ -52,7 +52,9 @@ public final class Graph {
     /** Adds an edge. The commit fails if either vertex has been removed by then. */
     public void link(String from, String to) {
       for (String vertex : List.of(from, to)) {
-        tx.get(VERTICES, utf8(vertex)).orElseThrow(() -> new NoSuchElementException(vertex));
+        if (tx.get(VERTICES, utf8(vertex)).isEmpty()) {
+          throw new NoSuchElementException(vertex);
+        }
       }
       tx.put(EDGES, edgesOf(from).concat(utf8(to)), utf8(to));
       tx.put(EDGES, edgesOf(to).concat(utf8(from)), utf8(from));

@@ -39,12 +39,13 @@ final class StandaloneRequests implements RequestService {
       case Request.OpenSession open -> caller.answer(store.openSession(open, caller.client()));
       case Request.Watch watch -> watch(context, watch, caller);
       default -> {
+        Ends ends = DurabilityTokens.parse(context.readToken());
         if (syncsWithoutThread(context, request)) {
           store.submit(context, request, caller);
         } else if (!request.isWrite() && request.key() != null && caller.mayWriteNext()) {
           store.submitRead(context, request, null, caller);
-        } else if ((request instanceof Request.Get || request instanceof Request.GetAll)
-            && DurabilityTokens.parse(context.readToken()) instanceof Ends ends) {
+        } else if (ends != null
+            && (request instanceof Request.Get || request instanceof Request.GetAll)) {
           store.submitRead(context, request, ends, caller);
         } else if (context.trace() != null && request.isWrite()) {
           caller.answer(executeTraced(context, request));
