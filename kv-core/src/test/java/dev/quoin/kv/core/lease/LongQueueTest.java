@@ -266,7 +266,12 @@ class LongQueueTest {
     }
 
     fixture.kv.close();
-    awaitAll();
+    Awaits.until(() -> {
+      fixture.time.advance(Duration.ofMillis(1));
+      return !threads.getFirst().isAlive();
+    });
+    // The clock now stands still, so the others cannot find out one by one.
+    Awaits.until(() -> threads.stream().noneMatch(Thread::isAlive));
 
     assertThat(results).hasSize(5).containsOnly(ErrorCode.CLOSED);
   }

@@ -45,7 +45,8 @@ final class LocalQueues {
      */
     long knownArrivals;
 
-    boolean isOrderedByKey;
+    /** Whether the tickets no longer wait in memory. */
+    boolean isWoken;
   }
 
   /** Adds a ticket that has been written. */
@@ -55,7 +56,7 @@ final class LocalQueues {
       Line line = lines.computeIfAbsent(queue.prefix(), _ -> new Line());
       place = new Place(queue, line, key, token);
       line.places.add(place);
-      if (line.isOrderedByKey) {
+      if (line.isWoken) {
         place.wake();
       }
     }
@@ -91,6 +92,20 @@ final class LocalQueues {
       next.complete(true);
     }
 
+    /**
+     * Makes every present and future ticket of the line read the queue for itself. That is needed
+     * if some tickets wait in the order of the keys, because only so does each find out whether it
+     * blocks one of those. It also tells each at once that the store has closed.
+     */
+    void wakeAll() {
+      List<Place> all;
+      synchronized (LocalQueues.this) {
+        all = line.isWoken ? List.of() : List.copyOf(line.places);
+        line.isWoken = true;
+      }
+      all.forEach(Place::wake);
+    }
+
     /** Removes the ticket, and wakes those that move up. Idempotent. */
     void leave() {
       synchronized (LocalQueues.this) {
@@ -118,19 +133,6 @@ final class LocalQueues {
           first.get(i).next.complete(true);
         }
       }
-    }
-
-    /**
-     * Reports that some tickets of the queue wait in the order of the keys. Every ticket must then
-     * read the queue for itself, because only so does it find out whether it blocks one of those.
-     */
-    void orderByKey() {
-      List<Place> all;
-      synchronized (LocalQueues.this) {
-        all = line.isOrderedByKey ? List.of() : List.copyOf(line.places);
-        line.isOrderedByKey = true;
-      }
-      all.forEach(Place::wake);
     }
 
     /** Returns the value to pass to {@link #share} for a read that begins after this call. */

@@ -114,6 +114,9 @@ abstract sealed class OwnedTicket permits AppendedTicket, SequencedTicket {
   /** Wakes the tickets of the same lease that wait for this one. Idempotent. */
   void makeWay() {}
 
+  /** Makes all tickets of the same lease in this queue consult the store, which has closed. */
+  void wakeOwnTickets() {}
+
   /**
    * Reads this ticket's entry, followed by those ahead of it, nearest first. Those beyond the
    * number of permits may be omitted. Returns an empty list if the caller must join the queue

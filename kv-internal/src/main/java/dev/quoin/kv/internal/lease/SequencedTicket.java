@@ -122,6 +122,11 @@ final class SequencedTicket extends OwnedTicket {
   }
 
   @Override
+  void wakeOwnTickets() {
+    place.wakeAll();
+  }
+
+  @Override
   List<Entry> readAhead(WaitDeadline deadline) {
     if (hasCounter) {
       return leaveToAppend();
@@ -142,7 +147,7 @@ final class SequencedTicket extends OwnedTicket {
     if (ahead.size() >= queue.permits()) {
       if (!shard.hasOneRoute(queue.prefix(), deadline)) {
         Objects.requireNonNull(queue.lease().store()).setQueuesSpanShards(true);
-        place.orderByKey();
+        place.wakeAll();
         // The queue spans shards, whose versions are not comparable, so the caller must join again
         // with an AppendedTicket. An entrance cannot, because appending is what it guards. It is
         // ordered by key instead. Clock skew may then admit two callers, which is safe because each
@@ -178,7 +183,7 @@ final class SequencedTicket extends OwnedTicket {
   /** Passes on what a read of the whole queue has found to the lease's other tickets in it. */
   private void share(List<Entry> all, long arrivals) {
     if (all.stream().anyMatch(each -> !isSequenced(each) && !Ticket.isHolder(each.value()))) {
-      place.orderByKey();
+      place.wakeAll();
     } else if (place.hasCompany()) {
       Comparator<Entry> order =
           Comparator.comparing((Entry each) -> !Ticket.isHolder(each.value()))

@@ -335,6 +335,9 @@ final class TicketQueue {
       lease.checkValid();
       return true;
     } catch (RuntimeException | Error e) {
+      if (e instanceof KvException failure && failure.code() == ErrorCode.CLOSED) {
+        handle.wakeOwnTickets();
+      }
       leave(handle);
       throw e;
     }
