@@ -103,7 +103,7 @@ final class IndexedRows {
       if (!created.contains(list)) {
         if (!removeIfEmpty(list)) {
           throw new UsageException(
-              "%s differs from the file, and a load cannot update its indexes; write the rows with the table's putAll, or drop the table with Table.drop and load the file again"
+              "%s differs from the file, and a load cannot update its indexes; write the rows with the table's putAll, or empty the table with Table.drop or kv del --prefix, and load the file again"
                   .formatted(RecordKeys.describeTable(list)));
         }
         existing.remove(list);
