@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 class ClusterMetricsTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
-  /** Returns a cluster that supports only the queries of these gauges. */
   /** A gauge refers to its object weakly, so the test must hold it. */
   private final Cluster cluster = cluster();
 
+  /** Returns a cluster that supports only the queries of these gauges. */
   private static Cluster cluster() {
     Map<String, Object> answers =
         Map.of(
