@@ -59,6 +59,7 @@ final class SearchCoverageTest {
               "called through the interface of the record",
               "(Batch|TransactionRequest)\\.\\w+\\.(key|keyspace)\\(\\)"),
           entry("the search compares the whole record", "Election\\.Leader\\.(token|value)\\(\\)"),
+          entry("called through Reads", "Transaction\\.get(All)?\\(.*"),
           entry("called by Kv.read", "Kv\\.openView\\(.*|OpenReadView\\.close\\(\\)"),
           entry("called by TypedKeyspace.in", "Transaction\\.checkSameStore\\(Keyspace\\)"),
           entry("called by each stack, to reopen the store", "Kv\\.close\\(\\)"),

@@ -17,6 +17,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.simulation.ClusterStack;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -212,9 +213,12 @@ class SnapshotReadsTest {
 
   @Test
   void numberOfSnapshotsIsLimited() {
-    try (Stack stack = open(Subject.EMBEDDED)) {
-      assertFails(ErrorCode.OVERLOADED, "128 snapshots", () -> nest(stack.kv(), 129, view -> {}));
-      assertThat(nest(stack.kv(), 128, view -> {})).isTrue();
+    // The innermost read waits for a place, so its timeout must be below the others' lifetime.
+    EmbeddedOptions options = EmbeddedOptions.defaults().timeout(Duration.ofSeconds(1));
+    try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)), options)) {
+      kv.keyspace("users").put(KEY, KEY);
+      assertFails(ErrorCode.OVERLOADED, "128 snapshots", () -> nest(kv, 129, view -> {}));
+      assertThat(nest(kv, 128, view -> {})).isTrue();
     }
   }
 

@@ -161,9 +161,14 @@ final class FunctionSteps {
     }
   }
 
-  /** The plain reads of a handle are unchecked, unless a rival would tell the difference. */
-  private Reads reads(Transaction tx) {
-    return rival == null && tx instanceof OpenTransaction open ? open.unchecked() : tx;
+  /**
+   * The plain reads of a handle are unchecked, unless a rival's write or an expiry comes between
+   * them. Unchecked reads would then show no single instant.
+   */
+  private Reads reads(Run run, Transaction tx) {
+    return rival == null && run.race == null && tx instanceof OpenTransaction open
+        ? open.unchecked()
+        : tx;
   }
 
   /**
@@ -223,14 +228,14 @@ final class FunctionSteps {
           new Call(
               Step.call(on + "get", key),
               (run, draft) -> draft.get(id),
-              (run, tx) -> isTyped ? typed(run, tx, name).get(key) : reads(tx).get(name, key));
+              (run, tx) -> isTyped ? typed(run, tx, name).get(key) : reads(run, tx).get(name, key));
       case 1 -> {
         List<Bytes> keys = inputs.some(4, inputs::key);
         yield new Call(
             Step.call(on + "getAll", keys),
             (run, draft) -> draft.getAll(name, keys),
             (run, tx) ->
-                isTyped ? typed(run, tx, name).getAll(keys) : reads(tx).getAll(name, keys));
+                isTyped ? typed(run, tx, name).getAll(keys) : reads(run, tx).getAll(name, keys));
       }
       case 2, 3, 4 -> {
         Argument<Scan> scan = inputs.scanWithoutOptions();
@@ -242,7 +247,9 @@ final class FunctionSteps {
                     scan.in(run),
                     page ->
                         checkFilled(
-                            isTyped ? typed(run, tx, name).scan(page) : scan(tx, name, page))));
+                            isTyped
+                                ? typed(run, tx, name).scan(page)
+                                : scan(run, tx, name, page))));
       }
       case 5 ->
           Call.write(
@@ -289,8 +296,8 @@ final class FunctionSteps {
     };
   }
 
-  private Page scan(Transaction tx, String name, Scan scan) {
-    Reads reads = reads(tx);
+  private Page scan(Run run, Transaction tx, String name, Scan scan) {
+    Reads reads = reads(run, tx);
     if (scan.isKeysOnly()) {
       return reads.scanAll(name, List.of(Scan.all().limit(1).keysOnly(), scan)).getLast();
     }
