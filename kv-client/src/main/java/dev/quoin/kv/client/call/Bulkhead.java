@@ -5,6 +5,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.internal.call.Outcomes;
+import dev.quoin.kv.internal.call.WorkStart;
+import dev.quoin.kv.internal.call.WriteWait;
 import dev.quoin.kv.internal.concurrent.InsertionOrderedSet;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -19,7 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of in-flight calls. Further calls wait in order.
+ * Limits the number of in-flight calls. Further calls wait in order, in which a transaction's calls
+ * count from {@linkplain WorkStart its start}.
  *
  * <p>Calls to a shard without a leader last until their deadlines, and must not keep the calls to
  * other shards out. They therefore move to slots of their own. If the application has set its own
@@ -107,7 +110,22 @@ public final class Bulkhead implements Interceptor {
                   .formatted(inFlight(), options.maxCalls(), ahead, options.maxWaiting())));
       return Pending.ENDED;
     }
-    return common.await(context, request, reply);
+    return queue(context, request, reply);
+  }
+
+  private Pending queue(RequestContext context, Request request, Reply reply) {
+    long now = platform.clock().nanos();
+    // A thread may also pass on the delayed call of another.
+    long began = reply.caller().equals(Thread.currentThread()) ? WorkStart.orElse(now) : now;
+    if (request instanceof Request.Transact
+        && now - began > WriteWait.limitNanos(context.remainingNanos(began))) {
+      reply.failed(
+          KvException.notApplied(
+              ErrorCode.DEADLINE_EXCEEDED,
+              "too little time remains for the response, because too many calls are in flight"));
+      return Pending.ENDED;
+    }
+    return common.await(context, request, reply, began);
   }
 
   /** Fails calls that lack a leader, in favor of one that does not. Returns whether it did. */
@@ -156,7 +174,7 @@ public final class Bulkhead implements Interceptor {
   private Pending dispatchCommon(RequestContext context, Request request, Reply reply) {
     if (leaderless.taken() > 0 && lacksLeader.test(request)) {
       common.release(0);
-      return leaderless.await(context, request, reply);
+      return leaderless.await(context, request, reply, 0);
     }
     return dispatch(common, next, context, request, reply);
   }

@@ -47,9 +47,9 @@ final class Slots {
     taken.incrementAndGet();
   }
 
-  /** Queues a call until it has a slot or its time runs out. */
-  Pending await(RequestContext context, Request request, Reply reply) {
-    Pending pending = waiting.addForRoom(context, request, reply);
+  /** Queues a call, ahead of those with a higher rank, until it has a slot or its time runs out. */
+  Pending await(RequestContext context, Request request, Reply reply, long rank) {
+    Pending pending = waiting.addForRoom(context, request, reply, rank);
     admit.run();
     return pending;
   }

@@ -31,7 +31,9 @@ public final class WaitingCalls {
 
   @GuardedBy("this")
   private final NavigableSet<WaitingCall> queue =
-      new TreeSet<>(Comparator.comparingLong(call -> call.number));
+      new TreeSet<>(
+          Comparator.<WaitingCall>comparingLong(call -> call.rank)
+              .thenComparingLong(call -> call.number));
 
   @GuardedBy("this")
   private long added;
@@ -53,21 +55,27 @@ public final class WaitingCalls {
 
   /** Queues a call that rides out an outage, and so may wait until its deadline. */
   public Pending add(RequestContext context, Request request, Reply reply) {
-    return add(context, request, reply, false);
+    return add(context, request, reply, false, 0);
   }
 
   /** Queues a call behind too many others. A write {@linkplain WriteWait gives up earlier}. */
   public Pending addForRoom(RequestContext context, Request request, Reply reply) {
-    return add(context, request, reply, request.isWrite());
+    return addForRoom(context, request, reply, 0);
   }
 
-  private Pending add(RequestContext context, Request request, Reply reply, boolean endsEarly) {
+  /** Like the other {@code addForRoom}, but the call goes ahead of those with a higher rank. */
+  Pending addForRoom(RequestContext context, Request request, Reply reply, long rank) {
+    return add(context, request, reply, request.isWrite(), rank);
+  }
+
+  private Pending add(
+      RequestContext context, Request request, Reply reply, boolean endsEarly, long rank) {
     long remaining = context.remainingNanos(platform.clock().nanos());
     if (remaining <= 0) {
       reply.failed(expired());
       return Pending.ENDED;
     }
-    WaitingCall call = new WaitingCall(context, request, reply, remaining);
+    WaitingCall call = new WaitingCall(context, request, reply, remaining, rank);
     call.attach(call.nextStage(), () -> drop(call, cancelled()));
     Duration maxWait = Duration.ofNanos(endsEarly ? WriteWait.limitNanos(remaining) : remaining);
     synchronized (this) {
@@ -205,12 +213,15 @@ public final class WaitingCalls {
     private final Request request;
     private final Reply reply;
     private final long allowedNanos;
+    private final long rank;
     private volatile Scheduler.@Nullable Cancellable timer;
 
     /** Its place in the order of arrival, which is set before it joins the queue. */
     private long number;
 
-    private WaitingCall(RequestContext context, Request request, Reply reply, long allowedNanos) {
+    private WaitingCall(
+        RequestContext context, Request request, Reply reply, long allowedNanos, long rank) {
+      this.rank = rank;
       this.allowedNanos = allowedNanos;
       this.context = context;
       this.request = request;

@@ -9,13 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedCall;
+import dev.quoin.kv.internal.call.RemoteKeyspace;
+import dev.quoin.kv.internal.call.WorkStart;
 import dev.quoin.kv.internal.lease.Leases;
+import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -73,6 +78,38 @@ class BulkheadTest {
     writes.forEach(ClientFixture::assertAnswered);
     assertThat(fixture.node.calls.stream().map(call -> call.request.key()).toList())
         .isEqualTo(keys);
+  }
+
+  @Test
+  void callOfATransactionGoesAheadOfCallsThatWereMadeAfterItBegan() {
+    fixture.answerAllCalls();
+    List<Bytes> keys = IntStream.range(0, 5_000).mapToObj(i -> Bytes.utf8("k" + i)).toList();
+    keys.forEach(key -> ClientFixture.ignore(fixture.keyspace().put(key, key)));
+    long began = fixture.time.nanos();
+    Bytes own = Bytes.utf8("own");
+
+    ClientFixture.ignore(WorkStart.run(began - 1, () -> fixture.keyspace().put(own, own)));
+    ClientFixture.ignore(WorkStart.run(began, () -> fixture.keyspace().put(KEY, KEY)));
+
+    fixture.advanceMillis(1_000);
+    List<Bytes> sent = fixture.node.calls.stream().map(call -> call.request.key()).toList();
+    assertThat(sent.indexOf(own)).isEqualTo(4096);
+    assertThat(sent.indexOf(KEY)).isEqualTo(5_001);
+  }
+
+  @Test
+  void commitInTheLastPartOfItsTransactionsTimeoutIsNotQueued() {
+    var _ = gets(5_000);
+    Keyspace users = fixture.client().keyspace("users");
+    long began = fixture.time.nanos() - Duration.ofMillis(9_600).toNanos();
+    Request commit =
+        new Request.Transact(
+            List.of(new Check.Unchanged("users", KEY, null)), List.of(), List.of());
+
+    CompletableFuture<Response> call =
+        WorkStart.run(began, () -> ((RemoteKeyspace) users).send(commit, Duration.ofMillis(400)));
+
+    assertFailed(call, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
   }
 
   /** Starts puts of 1 MiB that together fill the memory budget, and returns the last. */

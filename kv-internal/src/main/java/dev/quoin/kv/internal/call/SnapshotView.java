@@ -37,7 +37,7 @@ public final class SnapshotView implements OpenReadView {
   private static final System.Logger LOG = System.getLogger(SnapshotView.class.getName());
 
   /** Short, because the caller is waiting and the snapshot also ends by itself. */
-  public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * Executes a request, and blocks until it has a response or the time is up. An interrupt must not

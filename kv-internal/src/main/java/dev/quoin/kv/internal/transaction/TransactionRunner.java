@@ -8,6 +8,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.internal.call.WorkStart;
 import dev.quoin.kv.internal.call.WriteWait;
 import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.spi.message.Check;
@@ -68,8 +69,14 @@ public final class TransactionRunner {
   /** Runs a transaction within what is left of its timeout. */
   public <T extends @Nullable Object> T run(Function<Transaction, T> work, Duration left) {
     EscapedWrites.checkTransaction();
-    long end = platform.clock().nanos() + left.toNanos();
-    long marginNanos = WriteWait.commitMarginNanos(left.toNanos());
+    long began = platform.clock().nanos();
+    return WorkStart.run(began, () -> runAttempts(work, began, left.toNanos()));
+  }
+
+  private <T extends @Nullable Object> T runAttempts(
+      Function<Transaction, T> work, long began, long nanos) {
+    long end = began + nanos;
+    long marginNanos = WriteWait.commitMarginNanos(nanos);
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
     boolean hadOtherAnswer = false;
