@@ -1,8 +1,5 @@
 package dev.quoin.kv.spi.internal;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import java.lang.management.ManagementFactory;
-
 /**
  * The memory that a node may use, of which each {@link Share} is a fraction.
  *
@@ -43,22 +40,9 @@ public record HeapShare(long heapBytes) {
 
   /** Read on first use, because the management classes would slow down a short program. */
   private static final class Direct {
-    static final long BYTES = read();
+    private static final long FLAG = MachineMemory.givenFlag("MaxDirectMemorySize");
 
-    private static long read() {
-      boolean canAsk = ModuleLayer.boot().findModule("jdk.management").isPresent();
-      long flag = canAsk ? flag() : 0;
-      // Without the flag, the JVM allows as much direct memory as heap.
-      return flag > 0 ? flag : MAX_HEAP_BYTES;
-    }
-
-    private static long flag() {
-      try {
-        var vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        return vm == null ? 0 : Long.parseLong(vm.getVMOption("MaxDirectMemorySize").getValue());
-      } catch (IllegalArgumentException notHotSpot) {
-        return 0;
-      }
-    }
+    /** Without the flag, the JVM allows as much direct memory as heap. */
+    static final long BYTES = FLAG > 0 ? FLAG : MAX_HEAP_BYTES;
   }
 }
