@@ -37,6 +37,7 @@ final class Committer {
   private static final Bytes NO_TABLE = Bytes.utf8("?");
 
   private final Environment environment;
+  private final ReadAhead readAhead;
   private final DiskSpaceGuard space;
   private final Clock clock;
   private final StorageListener listener;
@@ -51,10 +52,16 @@ final class Committer {
   /** Whether a write has been committed since {@link #releaseFreedPages}. */
   private boolean freedPages = true;
 
-  Committer(Environment environment, LmdbOptions options, DiskSpaceGuard space, Runnable onFull) {
+  Committer(
+      Environment environment,
+      ReadAhead readAhead,
+      LmdbOptions options,
+      DiskSpaceGuard space,
+      Runnable onFull) {
     this.onFull = onFull;
     Path directory = options.directory;
     this.environment = environment;
+    this.readAhead = readAhead;
     this.space = space;
     this.clock = options.platform.clock();
     this.listener = options.listener;
@@ -270,6 +277,7 @@ final class Committer {
       int synced = 0;
       int written = 0;
       try (Txn<NativeBytes> open = environment.env().txnWrite()) {
+        readAhead.review(open);
         Transaction transaction = new Transaction(open, key);
         for (WriteRequest request : group) {
           if (apply(request, transaction)) {

@@ -187,6 +187,8 @@ final class LmdbCursor implements Cursor {
       keyLengths = new int[limit];
       entries = new byte[limit][];
     }
+    Reader reader = view.reader();
+    reader.willSearch();
     boolean found = position();
     int bytes = 0;
     org.lmdbjava.Cursor<NativeBytes> open = Objects.requireNonNull(cursor);
@@ -202,8 +204,9 @@ final class LmdbCursor implements Cursor {
         found = false;
         break;
       }
+      reader.passed(foundKey);
       if (!range.keysOnly()) {
-        foundValue.copyTo(entry, keyLength);
+        reader.prefetched(foundValue).copyTo(entry, keyLength);
       }
       entries[count] = entry;
       keyLengths[count] = keyLength;

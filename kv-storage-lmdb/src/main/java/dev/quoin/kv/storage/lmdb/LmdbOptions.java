@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Options for opening an {@link LmdbEngine}. Immutable. */
 public final class LmdbOptions {
@@ -58,7 +59,10 @@ public final class LmdbOptions {
   final StorageListener listener;
   final CrashSafety crashSafety;
   final boolean writeMap;
-  final boolean readAhead;
+
+  /** Null if it depends on the size of the store. */
+  final @Nullable Boolean readAhead;
+
   final long mapBytes;
   final int maxReaders;
   final int maxTables;
@@ -75,7 +79,7 @@ public final class LmdbOptions {
     readOnly = values.get(Setting.READ_ONLY);
     syncInterval = values.get(Setting.SYNC_INTERVAL);
     crashSafety = values.get(CRASH_SAFETY);
-    readAhead = values.get(READ_AHEAD);
+    readAhead = values.isSet(READ_AHEAD) ? values.get(READ_AHEAD) : null;
     maxReaders = values.get(MAX_READERS);
     maxTables = values.get(MAX_TABLES);
     readerWait = values.get(READER_WAIT);
@@ -144,8 +148,9 @@ public final class LmdbOptions {
     }
 
     /**
-     * Sets whether the operating system reads ahead. Disable it for random reads of data that is
-     * larger than memory. Default: true.
+     * Sets whether the operating system reads ahead. By default, it does so while the stores of
+     * this process fit in memory. Beyond that, only sequential reads and large values are read
+     * ahead.
      */
     public Builder readAhead(boolean value) {
       return with(READ_AHEAD, value);

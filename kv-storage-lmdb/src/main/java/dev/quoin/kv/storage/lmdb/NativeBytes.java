@@ -35,6 +35,11 @@ final class NativeBytes {
     address = owned.address();
   }
 
+  /** Reads eight bytes of LMDB's memory, in the machine's order. */
+  static long longAt(long address) {
+    return MEMORY.getLongLong(address);
+  }
+
   long address() {
     return address;
   }

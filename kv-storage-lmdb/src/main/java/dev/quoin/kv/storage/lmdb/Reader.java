@@ -16,7 +16,17 @@ import org.lmdbjava.Txn;
 final class Reader {
   private static final int MAX_SCRATCH_BYTES = 4 << 10;
 
+  /** A review reads the clock, which would slow down every get. */
+  private static final int READS_PER_REVIEW = 256;
+
   private final Txn<NativeBytes> transaction;
+  private final ReadAhead readAhead;
+
+  // Large values have pages of their own, which need not lie near the leaves.
+  private final Prefetcher leaves = new Prefetcher();
+  private final Prefetcher values = new Prefetcher();
+  private int reads;
+
   private final NativeBytes key = new NativeBytes(Limits.KEY_BYTES);
 
   /**
@@ -34,7 +44,8 @@ final class Reader {
   private byte[] scratch = new byte[0];
 
   /** Takes ownership of a newly started transaction. */
-  Reader(Txn<NativeBytes> transaction) {
+  Reader(Txn<NativeBytes> transaction, ReadAhead readAhead) {
+    this.readAhead = readAhead;
     this.transaction = transaction;
   }
 
@@ -53,19 +64,20 @@ final class Reader {
   /** Reads a value. If there is none, passes the adjacent entries to {@code neighbours}. */
   @Nullable Bytes get(
       LmdbTable table, Bytes wanted, @Nullable BiConsumer<Bytes, Bytes> neighbours) {
+    willSearch();
     key.fill(wanted, wanted.length());
     // A plain lookup is quicker for a key that exists, but an absent one needs a second search.
     if (neighbours == null || !wasAbsent) {
       NativeBytes found = table.dbi().get(transaction, key);
       if (found != null || neighbours == null) {
-        return found == null ? null : found.copy();
+        return found == null ? null : prefetched(found).copy();
       }
     }
     Cursor<NativeBytes> at = cursorOn(table.dbi());
     Bytes next = at.get(key, GetOp.MDB_SET_RANGE) ? at.key().copy() : null;
     wasAbsent = !wanted.equals(next);
     if (!wasAbsent) {
-      return at.val().copy();
+      return prefetched(at.val()).copy();
     }
     if (next != null) {
       neighbours.accept(next, borrow(at.val()));
@@ -76,10 +88,32 @@ final class Reader {
     return null;
   }
 
+  /** Call this before a search of a tree. */
+  void willSearch() {
+    if (reads++ % READS_PER_REVIEW == 0) {
+      readAhead.review(transaction);
+    }
+  }
+
+  /** Reads ahead from the key at which a cursor stands. */
+  void passed(NativeBytes foundKey) {
+    if (readAhead.isOff()) {
+      leaves.willRead(foundKey);
+    }
+  }
+
+  /** Returns a value of the map, after requesting its pages. */
+  NativeBytes prefetched(NativeBytes value) {
+    if (readAhead.isOff()) {
+      values.willRead(value);
+    }
+    return value;
+  }
+
   /** Returns a copy that is valid until the next call. */
   private Bytes borrow(NativeBytes value) {
     if (value.length() > MAX_SCRATCH_BYTES) {
-      return value.copy();
+      return prefetched(value).copy();
     }
     if (value.length() > scratch.length) {
       scratch = new byte[value.length()];

@@ -28,6 +28,7 @@ final class ReaderPool {
   private static final long PAUSE_NANOS = 100_000;
 
   private final Environment environment;
+  private final ReadAhead readAhead;
   private final Clock clock;
   private final int maxReaders;
   private final int maxPinned;
@@ -38,8 +39,10 @@ final class ReaderPool {
   private final AtomicInteger created = new AtomicInteger();
   private final AtomicInteger pinned = new AtomicInteger();
 
-  ReaderPool(Environment environment, Clock clock, int maxReaders, Duration wait) {
+  ReaderPool(
+      Environment environment, ReadAhead readAhead, Clock clock, int maxReaders, Duration wait) {
     this.environment = environment;
+    this.readAhead = readAhead;
     this.clock = clock;
     this.maxReaders = maxReaders;
     this.maxPinned = maxReaders - Math.max(1, Math.min(16, maxReaders / 4));
@@ -181,7 +184,7 @@ final class ReaderPool {
     }
     Reader reader = null;
     try {
-      reader = new Reader(environment.env().txn(null, TxnFlags.MDB_RDONLY_TXN));
+      reader = new Reader(environment.env().txn(null, TxnFlags.MDB_RDONLY_TXN), readAhead);
       return reader;
     } finally {
       if (reader == null) {

@@ -44,6 +44,7 @@ final class Store {
   private final OpenMarker openMarker;
   private final DataFile dataFile;
   private final Environment environment;
+  private final ReadAhead readAhead;
   private final Tables tables;
   private final ReaderPool readers;
   private final Views views;
@@ -67,14 +68,15 @@ final class Store {
     this.openMarker = new OpenMarker(directory.path());
     this.environment = env;
     this.dataFile = new DataFile(files, directory.path());
-
-    this.readers = new ReaderPool(env, options.platform.clock(), maxReaders, options.readerWait);
+    this.readAhead = new ReadAhead(env, options);
+    this.readers =
+        new ReaderPool(env, readAhead, options.platform.clock(), maxReaders, options.readerWait);
     this.views =
         new Views(env, readers, options.platform.clock(), options.listener, options.longRead);
     this.space = new DiskSpaceGuard(options, disk, this::statistics);
     this.repacker = new Repacker(this, options, space);
-    this.committer = new Committer(env, options, space, repacker::runSoon);
-    this.tables = new Tables(env, options.maxTables, committer);
+    this.committer = new Committer(env, readAhead, options, space, repacker::runSoon);
+    this.tables = new Tables(env, readAhead, options.maxTables, committer);
     this.queue = new WriteQueue(options.platform.scheduler(), committer::execute);
   }
 
@@ -103,6 +105,7 @@ final class Store {
       environment = openEnvironment(options, maxReaders);
       Store store = new Store(options, directory, bootMarker, environment, disk, maxReaders);
       store.initialize(leftUnsynced);
+      store.readAhead.start();
       opened = true;
       return store;
     } catch (IOException e) {
@@ -157,7 +160,7 @@ final class Store {
     if (options.writeMap) {
       flags.add(EnvFlags.MDB_WRITEMAP);
     }
-    if (!options.readAhead) {
+    if (Boolean.FALSE.equals(options.readAhead)) {
       flags.add(EnvFlags.MDB_NORDAHEAD);
     }
     long mapBytes =
@@ -396,6 +399,7 @@ final class Store {
     }
     committer.disableBackgroundSync();
     repacker.close();
+    readAhead.close();
     try {
       environment.close(this::shutDown);
     } finally {

@@ -27,14 +27,16 @@ final class Tables {
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private final Environment environment;
+  private final ReadAhead readAhead;
   private volatile int maxTables;
   private final int slots;
   private final Committer committer;
   private final ConcurrentMap<String, LmdbTable> byName = new ConcurrentHashMap<>();
 
-  Tables(Environment environment, int maxTables, Committer committer) {
+  Tables(Environment environment, ReadAhead readAhead, int maxTables, Committer committer) {
     this.committer = committer;
     this.environment = environment;
+    this.readAhead = readAhead;
     this.maxTables = maxTables;
     this.slots = slots(maxTables);
   }
@@ -105,6 +107,7 @@ final class Tables {
   void drop(LmdbTable table) {
     table.checkNotDropped();
     environment.exclusively(() -> {
+      readAhead.turnOn();
       boolean dropped = false;
       try {
         inTransaction(

@@ -1,0 +1,48 @@
+package dev.quoin.kv.storage.lmdb;
+
+/**
+ * Replaces the system's read-ahead for one series of reads. It requests the pages of a value at
+ * once, and a growing window beyond them while the reads move along the file. Not thread-safe.
+ */
+final class Prefetcher {
+  private static final long MIN_WINDOW_BYTES = 64 << 10;
+  private static final long MAX_WINDOW_BYTES = 2 << 20;
+
+  // The pages that have been requested or read last.
+  private long low;
+  private long high;
+
+  private long window;
+  private long previous;
+
+  /** Prepares to read bytes of the map. */
+  void willRead(NativeBytes bytes) {
+    long page = MapAdvice.PAGE_BYTES;
+    long from = bytes.address() & -page;
+    long to = (bytes.address() + bytes.length() + page - 1) & -page;
+    if (to < low - MIN_WINDOW_BYTES || from > high + MIN_WINDOW_BYTES) {
+      low = from;
+      high = to;
+      window = 0;
+      if (to - from > page) {
+        MapAdvice.request(from, to);
+      }
+    } else if (from > previous && to > high - window / 2) {
+      long end = Math.max(high, to) + widen();
+      MapAdvice.request(Math.max(high, from), end);
+      low = from;
+      high = end;
+    } else if (from < previous && from < low + window / 2) {
+      long start = Math.min(low, from) - widen();
+      MapAdvice.request(start, Math.min(low, to));
+      low = start;
+      high = to;
+    }
+    previous = from;
+  }
+
+  private long widen() {
+    window = Math.clamp(2 * window, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
+    return window;
+  }
+}
