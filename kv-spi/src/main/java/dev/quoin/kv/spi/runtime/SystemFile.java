@@ -31,7 +31,10 @@ final class SystemFile implements StorageFile {
 
   private final Path path;
   private final boolean writable;
-  private final AsynchronousFileChannel syncs;
+
+  /** Null for a read-only file, which has written nothing and is often open for a single read. */
+  private final @Nullable AsynchronousFileChannel syncs;
+
   private volatile FileChannel channel;
   private volatile boolean closed;
 
@@ -44,9 +47,7 @@ final class SystemFile implements StorageFile {
     this.channel = openExisting();
     boolean opened = false;
     try {
-      this.syncs =
-          AsynchronousFileChannel.open(
-              path, writable ? StandardOpenOption.WRITE : StandardOpenOption.READ);
+      this.syncs = writable ? AsynchronousFileChannel.open(path, StandardOpenOption.WRITE) : null;
       opened = true;
     } finally {
       if (!opened) {
@@ -126,7 +127,13 @@ final class SystemFile implements StorageFile {
 
   @Override
   public void sync() throws IOException {
-    syncs.force(false);
+    if (syncs != null) {
+      syncs.force(false);
+    } else {
+      try (var reader = AsynchronousFileChannel.open(path, StandardOpenOption.READ)) {
+        reader.force(false);
+      }
+    }
   }
 
   @Override

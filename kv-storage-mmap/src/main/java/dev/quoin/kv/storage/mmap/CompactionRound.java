@@ -66,6 +66,11 @@ final class CompactionRound {
   /** The victim that is being read. */
   private @Nullable Segment source;
 
+  /** The first record that was copied, whose page shows whether the victims stay in memory. */
+  private long firstCopied;
+
+  private boolean lostInput;
+
   private int switchOffset = SegmentHeader.BYTES;
 
   private enum Phase {
@@ -174,7 +179,26 @@ final class CompactionRound {
     return phase != Phase.DONE;
   }
 
+  /** Returns whether the round was aborted because its victims did not stay in memory. */
+  boolean hasLostInput() {
+    return lostInput;
+  }
+
+  private boolean isInputEvicted() {
+    Segment segment = firstCopied == 0 ? null : context.segments().at(firstCopied);
+    int offset = Address.offset(firstCopied);
+    return segment != null
+        && context.files().coldReads().seesMisses()
+        && !segment.isInMemory(offset, offset + 1)
+        && RoundInput.canShrink(victims);
+  }
+
   private void copy() throws IOException {
+    if (isInputEvicted()) {
+      lostInput = true;
+      abort();
+      return;
+    }
     long until = output.written() + STEP_BYTES;
     for (int i = 0; i < STEP_ENTRIES && output.written() < until; i++) {
       long address = nextEntry();
@@ -185,6 +209,7 @@ final class CompactionRound {
       Segment segment = context.segments().at(address);
       if (segment != null && victimSet.contains(segment)) {
         source = segment;
+        firstCopied = firstCopied == 0 ? address : firstCopied;
         output.append(segment.read(Address.offset(address)));
       }
     }

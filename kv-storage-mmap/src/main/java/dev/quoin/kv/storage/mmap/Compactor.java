@@ -56,6 +56,7 @@ final class Compactor {
 
   private final ReentrantLock stepLock = new ReentrantLock();
   private final CompactionQueue queue;
+  private final RoundInput input = new RoundInput();
 
   /** Whether background work is queued or running. It takes one thread, however slow a step is. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -435,6 +436,9 @@ final class Compactor {
       return false;
     }
     waitingForSpace = false;
+    if (context.files().coldReads().seesMisses()) {
+      chosen = input.limit(chosen);
+    }
     if (headroom.usableBytes() - plan.bytesToCopy(chosen) > headroom.bytesToLeave(false)) {
       chosen = plan.withSmall(chosen, headroom.segmentBytes() / 8);
     }
@@ -459,7 +463,9 @@ final class Compactor {
     try {
       if (!current.step()) {
         round = null;
-        if (!current.isAborted()) {
+        if (current.hasLostInput()) {
+          input.wasEvicted();
+        } else if (!current.isAborted()) {
           long read = current.victims().stream().mapToLong(Segment::limit).sum();
           listener.compactionEnded(platform.clock().nanos() - began, read, current.written());
         }

@@ -2,6 +2,7 @@ package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.PageCache;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.storage.mmap.segment.IoErrors;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
@@ -110,6 +111,7 @@ final class EngineCloser {
 
   /** Unmaps the segments only if all background work is known to have stopped. */
   private void release(boolean stopped) {
+    PageCache.unregister(parts.segments());
     try {
       for (Segment segment : parts.segments().all()) {
         if (stopped) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.PageCache;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.FailStopFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -149,6 +150,7 @@ final class EngineOpener {
   }
 
   private void abandon() {
+    PageCache.unregister(segments);
     for (Segment segment : segments.all()) {
       try {
         segment.release();
@@ -169,6 +171,7 @@ final class EngineOpener {
     ManifestFile manifest = ManifestFile.open(files, reserve, path, damages);
     TableCatalog tables = new TableCatalog(segments, manifest);
     openSegments(manifest.current());
+    PageCache.register(segments);
     Recovered loaded = load(manifest.current(), tables);
     Recovered recovered = loaded != null ? loaded : scan(manifest.current(), tables);
     if (!options.readOnly()) {
@@ -438,6 +441,7 @@ final class EngineOpener {
         new Overwrites(
             writeLock,
             segments,
+            segmentFiles.coldReads(),
             log,
             gate,
             manifest.current().seed(),

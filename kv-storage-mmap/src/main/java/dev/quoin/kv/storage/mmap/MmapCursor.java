@@ -16,6 +16,7 @@ import dev.quoin.kv.storage.mmap.index.OverlayWalk;
 import dev.quoin.kv.storage.mmap.index.TreeWalk;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
+import dev.quoin.kv.storage.mmap.segment.ColdReads;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
@@ -30,7 +31,14 @@ final class MmapCursor implements Cursor {
   private static final int PREFETCH = 32;
   private static final int FIRST_PREFETCH = 2;
 
+  /** Records that begin within this distance of each other are fetched in one read. */
+  private static final int ADJACENT_BYTES = 16 << 10;
+
+  /** The entries after which a scan is long enough to use a window of each sorted segment. */
+  private static final int SHORT_SCAN = 128;
+
   private final Keys keys;
+  private final ColdReads cold;
   private final MmapTable table;
   private final OpenViews.Lease lease;
   private final ScanRange range;
@@ -48,6 +56,10 @@ final class MmapCursor implements Cursor {
   private byte @Nullable [] record;
   private long touched;
   private boolean sawUnordered;
+  private long passed;
+
+  /** Whether the current addresses have been fetched, apart from large values. */
+  private boolean areFetched;
 
   /**
    * Opens a cursor, or ends the lease if that fails. {@code view} throws once the view has ended.
@@ -82,6 +94,7 @@ final class MmapCursor implements Cursor {
       ScanRange range,
       EngineParts parts) {
     this.keys = view.get().keys();
+    this.cold = parts.files().coldReads();
     this.table = table;
     this.lease = lease;
     this.range = range;
@@ -100,6 +113,7 @@ final class MmapCursor implements Cursor {
           walk.tiedNeighbour(
               range.reverse(), UnsafeBytes.array(bound), from, from + bound.length());
       if (skipped != 0) {
+        keys.segment(skipped).fetch(Address.offset(skipped), false);
         readKey(skipped);
       }
     } else if (range.reverse()) {
@@ -148,7 +162,8 @@ final class MmapCursor implements Cursor {
     if (range.keysOnly()) {
       return readKey(address);
     }
-    if (!segment.header.ordered()) {
+    if (isScattered(segment)
+        && (!areFetched || RecordFormat.length(segment.shapeAt(offset)) > ADJACENT_BYTES)) {
       segment.fetch(offset, true);
     }
     return segment.read(offset);
@@ -180,6 +195,7 @@ final class MmapCursor implements Cursor {
   private boolean fill() {
     // Start small, because a short scan needs only a few records.
     int wanted = Math.min(PREFETCH, Math.max(FIRST_PREFETCH, 2 * ready));
+    passed += ready;
     ready = 0;
     used = 0;
     int unordered = 0;
@@ -191,19 +207,54 @@ final class MmapCursor implements Cursor {
       }
       addresses[ready++] = address;
     }
+    areFetched = cold.isChecking();
+    if (areFetched) {
+      fetchInRuns();
+    }
     for (int i = 0; i < ready; i++) {
       Segment segment = keys.segment(addresses[i]);
       int offset = Address.offset(addresses[i]);
-      if (!segment.header.ordered()) {
+      if (!areFetched && (!segment.header.ordered() || passed < SHORT_SCAN)) {
         segment.fetch(offset, false);
-        unordered++;
       }
+      unordered += segment.header.ordered() ? 0 : 1;
       touched += segment.shapeAt(offset);
     }
     MapFaults.surface(); // fail here, not later in the caller's code
     disorder.add(unordered);
     sawUnordered |= unordered > 0;
     return ready > 0;
+  }
+
+  /**
+   * Returns whether a window around a record would be wasted. Sorted segments overlap, so a short
+   * scan takes only a few records from each.
+   */
+  private boolean isScattered(Segment segment) {
+    return !segment.header.ordered() || (passed < SHORT_SCAN && !cold.fits());
+  }
+
+  private void fetchInRuns() {
+    for (int i = 0; i < ready; ) {
+      long first = addresses[i];
+      long last = first;
+      for (i++; i < ready && areAdjacent(addresses[i - 1], addresses[i]); i++) {
+        first = Math.min(first, addresses[i]);
+        last = Math.max(last, addresses[i]);
+      }
+      Segment segment = keys.segment(first);
+      if (isScattered(segment)) {
+        segment.fetch(
+            Address.offset(first),
+            Address.offset(last),
+            range.keysOnly() ? Segment.SMALL_RECORD_BYTES : ADJACENT_BYTES);
+      }
+    }
+  }
+
+  private static boolean areAdjacent(long one, long other) {
+    return Address.slot(one) == Address.slot(other)
+        && Math.abs(Address.offset(one) - Address.offset(other)) <= ADJACENT_BYTES;
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.quoin.kv.storage.mmap.index.TreeVersion;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
+import dev.quoin.kv.storage.mmap.segment.Segment;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot backed by a pinned {@link View}, and a lease that keeps its files readable. */
@@ -45,7 +46,9 @@ final class MmapSnapshot implements Snapshot {
         MapFaults.surface(); // a failed read must not be reported as a missing key
         return null;
       }
-      return Reader.value(view.keys().segment(address).read(Address.offset(address)));
+      Segment segment = view.keys().segment(address);
+      segment.fetch(Address.offset(address), true);
+      return Reader.value(segment.read(Address.offset(address)));
     } catch (InternalError e) {
       throw MapFaults.unreadable("the snapshot", Outcome.NOT_APPLIED, e);
     } finally {

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.storage.mmap.index.HashIndex;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.segment.Address;
+import dev.quoin.kv.storage.mmap.segment.ColdReads;
 import dev.quoin.kv.storage.mmap.segment.KeyHash;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
@@ -17,7 +18,9 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,17 @@ final class Overwrites {
   /** With this many records, the background task is too slow and writers settle the list. */
   private static final int MAX_BACKLOG = 8 * BATCH;
 
+  /** The records that a thread loads at once if they may have to be read from the disk. */
+  private static final int COLD_SHARE = 8;
+
+  /**
+   * The threads that then help the background task, because a disk serves several reads at once.
+   */
+  private static final int HELPERS = 3;
+
+  /** The records in memory that may be settled without having been loaded. */
+  private static final int FEW = 64;
+
   /** The entries that an empty list keeps. No budget counts them, and each shard has a list. */
   private static final int MAX_IDLE = 2 * BATCH;
 
@@ -62,6 +76,9 @@ final class Overwrites {
     long address;
     long successor;
 
+    /** A hint, which is set without the lock. */
+    boolean isFetched;
+
     MmapTable table() {
       return Objects.requireNonNull(table);
     }
@@ -69,6 +86,8 @@ final class Overwrites {
 
   private final WriteLock lock;
   private final SegmentSet segments;
+  private final ColdReads cold;
+  private final Scheduler scheduler;
   private final SegmentLog log;
   private final CloseGate gate;
   private final long seed;
@@ -78,6 +97,12 @@ final class Overwrites {
   private final ArrayList<Displaced> list = new ArrayList<>();
 
   private int size;
+
+  /** The entries that threads have begun to load. */
+  private int claimed;
+
+  /** The threads that are catching up with the list. Writers help them instead of extending it. */
+  private final AtomicInteger hurrying = new AtomicInteger();
 
   /** Counts records before they are displaced. Equals {@link #settled} if the list is empty. */
   private final AtomicLong added = new AtomicLong();
@@ -91,6 +116,7 @@ final class Overwrites {
   Overwrites(
       WriteLock lock,
       SegmentSet segments,
+      ColdReads cold,
       SegmentLog log,
       CloseGate gate,
       long seed,
@@ -98,12 +124,14 @@ final class Overwrites {
       StorageListener listener) {
     this.lock = lock;
     this.segments = segments;
+    this.cold = cold;
+    this.scheduler = scheduler;
     this.log = log;
     this.gate = gate;
     this.seed = seed;
     this.background =
         new BackgroundTask(
-            scheduler, Duration.ZERO, () -> settleFrom(BATCH), listener::backgroundFailed);
+            scheduler, Duration.ZERO, this::settleInBackground, listener::backgroundFailed);
   }
 
   /** Allocates the entries for {@code count} calls of {@link #add}. Requires the write lock. */
@@ -120,6 +148,7 @@ final class Overwrites {
     entry.hash = hash;
     entry.address = address;
     entry.successor = successor;
+    entry.isFetched = false;
     added.setRelease(added.getPlain() + 1);
   }
 
@@ -130,8 +159,11 @@ final class Overwrites {
     }
   }
 
-  private void settleFrom(int records) {
-    if (added.get() - settled >= records) {
+  private void settleInBackground() {
+    if (added.get() - settled >= BATCH) {
+      for (int i = 0; i < HELPERS && cold.isChecking() && cold.isTooLarge(); i++) {
+        scheduler.execute(this::trySettle);
+      }
       trySettle();
     }
   }
@@ -162,9 +194,11 @@ final class Overwrites {
     }
   }
 
-  /** Settles the list in the calling writer's thread if it is too long. */
+  /** Settles the list in the calling writer's thread if other threads cannot keep up. */
   void throttle() {
-    settleFrom(MAX_BACKLOG);
+    if (added.get() - settled >= MAX_BACKLOG || hurrying.get() > 0) {
+      trySettle();
+    }
   }
 
   /**
@@ -191,34 +225,66 @@ final class Overwrites {
     }
   }
 
-  /** Brings the displaced records into the CPU cache, so that the lock is held only briefly. */
+  /**
+   * Brings the displaced records into memory and the CPU cache, so that the lock is held only
+   * briefly. Writers may add more meanwhile, and faster than a disk can read them.
+   */
   private void load() {
+    if (loadShare()) {
+      hurrying.incrementAndGet();
+      try {
+        while (loadShare()) {
+          // Other threads take shares too.
+        }
+      } finally {
+        hurrying.decrementAndGet();
+      }
+    }
+  }
+
+  /** Loads the next records that no thread has claimed, and returns whether too many remain. */
+  private boolean loadShare() {
+    boolean isCold = cold.isChecking();
     long[] addresses;
+    List<Displaced> share;
+    long claimedUpTo;
     lock.lock();
     try {
-      addresses = new long[2 * size];
-      for (int i = 0; i < size; i++) {
-        addresses[2 * i] = list.get(i).address;
-        addresses[2 * i + 1] = list.get(i).successor;
+      int unclaimed = Math.max(0, size - claimed);
+      int count = isCold ? Math.min(unclaimed, COLD_SHARE) : unclaimed;
+      share = isCold && count > 0 ? List.copyOf(list.subList(claimed, claimed + count)) : List.of();
+      addresses = new long[2 * count];
+      for (int i = 0; i < count; i++, claimed++) {
+        addresses[2 * i] = list.get(claimed).address;
+        addresses[2 * i + 1] = list.get(claimed).successor;
       }
+      claimedUpTo = settled + claimed;
     } finally {
       lock.unlock();
     }
     long sum = 0;
-    for (long address : addresses) {
-      sum += touch(address);
+    for (int i = 0; i < addresses.length; i += 2) {
+      // The successor has just been written, and so is in memory.
+      sum += touch(addresses[i], true) + touch(addresses[i + 1], false);
     }
+    share.forEach(entry -> entry.isFetched = true);
     loaded = sum;
     MapFaults.surface();
+    return addresses.length > 0
+        && settled < claimedUpTo
+        && added.get() - claimedUpTo > (isCold ? 0 : FEW);
   }
 
-  private long touch(long address) {
+  private long touch(long address, boolean mayBeCold) {
     Segment segment = segments.at(address);
     if (segment == null) {
       return 0; // settled and compacted in the meantime
     }
-    segment.fetch(Address.offset(address), false);
-    return segment.shapeAt(Address.offset(address));
+    int offset = Address.offset(address);
+    if (mayBeCold) {
+      segment.fetch(offset, offset, 0);
+    }
+    return segment.shapeAt(offset);
   }
 
   /** Like {@link #settle}, for a caller that does not hold the write lock. */
@@ -251,6 +317,7 @@ final class Overwrites {
       var _ = log.interrupted(e);
       throw e;
     }
+    claimed = 0;
     settled = added.getPlain();
     if (list.size() > MAX_IDLE) {
       list.subList(MAX_IDLE, list.size()).clear();
@@ -261,6 +328,9 @@ final class Overwrites {
   private void settle(Displaced record) {
     Segment segment = segmentOf(record.address);
     int offset = Address.offset(record.address);
+    if (!record.isFetched) {
+      segment.fetch(offset, offset, 0);
+    }
     if (segment.hasSameKey(offset, segmentOf(record.successor), Address.offset(record.successor))
         || isSuperseded(record, segment, offset)) {
       segment.addLive(-RecordFormat.size(segment.shapeAt(offset)));

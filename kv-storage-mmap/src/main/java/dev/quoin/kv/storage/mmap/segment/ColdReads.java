@@ -1,38 +1,92 @@
 package dev.quoin.kv.storage.mmap.segment;
 
+import dev.quoin.kv.spi.internal.PageCache;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
+import dev.quoin.kv.spi.runtime.StorageFile;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 
 /**
- * Limits a random read of uncached data to the pages of its record. A page fault reads the device's
- * whole read-ahead window, often hundreds of KiB. That warms the cache quickly if the data fits in
- * memory, but evicts useful pages if it does not. Java has no {@code madvise(MADV_RANDOM)}, but
- * {@link MappedByteBuffer#load} requests exactly the pages of a slice.
+ * Limits a random read of uncached data to the pages of its records, if the stores are too large
+ * for the {@link PageCache}. It does the same if they should fit but misses continue, because other
+ * processes use that cache too.
  *
- * <p>Checking whether a page is resident costs a system call, so reads are only sampled until
- * misses become frequent. Each engine has one instance. Its fields are heuristics, so races on them
+ * <p>A positional read fills the cache before the mapping is touched. Unlike a page fault, it reads
+ * no window, and delays no safepoint of the JVM. Each one opens the file anew, which costs little
+ * beside the disk's latency and keeps no file open for a sealed segment.
+ *
+ * <p>Checking whether a page is resident costs a system call, so reads are only sampled after a
+ * long series of hits. Each engine has one instance. Its fields are heuristics, so races on them
  * are harmless.
  */
-final class ColdReads {
-  /** One read in 1,024 is sampled. */
-  private static final int SAMPLE_BITS = 10;
+public final class ColdReads {
+  /** One read in 256 is sampled. */
+  private static final int SAMPLE_BITS = 8;
 
-  /** Sampled misses to ignore. The resulting 4,000 or so page faults warm a small store. */
-  private static final int TOLERATED_MISSES = 4;
+  /** Sampled misses to ignore if the stores fit. The resulting 5,000 page faults warm them. */
+  private static final int TOLERATED_MISSES = 20;
 
-  /** After this many consecutive hits, checking costs more than the faults it avoids. */
+  /** The samples after which earlier misses are forgotten, so that rare ones do not accumulate. */
+  private static final int SAMPLES_TO_FORGET = 4_096;
+
+  /** The consecutive hits that end the checks if the stores fit. */
   private static final int HITS_TO_WARM = 1_024;
+
+  /** The same if they do not, where even a rare miss would evict a whole window of useful pages. */
+  private static final int HITS_IF_TOO_LARGE = 65_536;
+
+  private static final int PAGE_BYTES = 4 << 10;
+  private static final int MAX_GUESS_BYTES = 3 * PAGE_BYTES;
+  private static final int MAX_READ_BYTES = 128 << 10;
+
+  private final FileStore files;
+
+  /** Windows reports no page as resident. */
+  private final boolean seesMisses;
 
   private int samples;
   private int tolerance = TOLERATED_MISSES;
   private int checksLeft;
 
-  /** Prepares a random read of a record. {@code limit} is the end of the segment's records. */
-  void fetch(ByteBuffer map, int offset, int limit, boolean withValue) {
-    if ((checksLeft > 0 || isSampled(offset))
-        && map instanceof MappedByteBuffer mapped
-        && limit - offset >= RecordFormat.HEADER) {
-      check(mapped, offset, limit, withValue);
+  // What the last miss found out. Both are false before the first.
+  private boolean isTooLarge;
+  private boolean fits;
+
+  /** The length of the last record. If the next is no longer, one read from the disk suffices. */
+  private int guess;
+
+  ColdReads(FileStore files) {
+    this.files = files;
+    this.seesMisses = files.canChangeMappedFiles();
+    this.checksLeft = seesMisses ? HITS_TO_WARM : 0;
+  }
+
+  /** Returns whether the system reports which pages are in memory. */
+  public boolean seesMisses() {
+    return seesMisses;
+  }
+
+  /** Returns whether every read is being checked. */
+  public boolean isChecking() {
+    return checksLeft > 0;
+  }
+
+  /** Returns whether the stores did not fit in memory at the last miss. */
+  public boolean isTooLarge() {
+    return isTooLarge;
+  }
+
+  /** Returns whether the stores did fit in memory at the last miss. */
+  public boolean fits() {
+    return fits;
+  }
+
+  /** See {@link Segment#fetch(int, int, int)}. */
+  void fetch(Segment segment, int first, int last, int valueBytes) {
+    if ((checksLeft > 0 || (isSampled(last) && seesMisses))
+        && segment.limit() - last >= RecordFormat.HEADER) {
+      check(segment, first, last, valueBytes);
     }
   }
 
@@ -41,35 +95,48 @@ final class ColdReads {
     return ((offset + samples) * 0x9E37_79B9) >>> (Integer.SIZE - SAMPLE_BITS) == 0;
   }
 
-  private void check(MappedByteBuffer map, int offset, int limit, boolean withValue) {
+  private void check(Segment segment, int first, int last, int valueBytes) {
     samples++;
-    boolean missed = load(map.slice(offset, RecordFormat.HEADER));
-    long shape = map.getLong(offset + 16);
-    int length =
-        withValue
-            ? RecordFormat.length(shape)
-            : RecordFormat.HEADER + RecordFormat.keyLength(shape);
-    missed |= load(map.slice(offset, Math.min(length, limit - offset)));
-    if (!missed && checksLeft > 0) {
+    int room = segment.limit() - last;
+    int guessed = isTooLarge ? Math.min(guess, valueBytes) : 0;
+    int middle = last + Math.clamp(guessed, RecordFormat.HEADER, room);
+    boolean isHit = segment.isInMemory(first, middle);
+    if (!isHit && !read(segment, first, middle)) {
+      return;
+    }
+    long shape = segment.shapeAt(last);
+    int length = RecordFormat.length(shape);
+    guess = length <= MAX_GUESS_BYTES ? length : 0;
+    int unwanted = Math.max(0, RecordFormat.valueLength(shape) - valueBytes);
+    int end = last + Math.min(length - unwanted, room);
+    int nextPage = (middle + PAGE_BYTES - 1) & -PAGE_BYTES;
+    if (end > nextPage && !segment.isInMemory(nextPage, end)) {
+      var _ = read(segment, nextPage, end);
+    } else if (isHit && checksLeft > 0) {
       checksLeft--;
-    } else if (!missed) {
-      // Reset periodically, so that rare misses do not accumulate.
-      tolerance = samples % HITS_TO_WARM == 0 ? TOLERATED_MISSES : tolerance;
-    } else if (tolerance > 0) {
-      tolerance--;
-    } else {
-      checksLeft = HITS_TO_WARM;
+    } else if (isHit && samples % SAMPLES_TO_FORGET == 0) {
+      tolerance = TOLERATED_MISSES;
     }
   }
 
-  /**
-   * Loads the slice if it is not resident, and returns whether that made it resident. Windows
-   * reports no page as resident, so it has no misses.
-   */
-  private static boolean load(MappedByteBuffer part) {
-    if (part.isLoaded()) {
+  /** Handles a miss. Returns false if it is left to a page fault. */
+  private boolean read(Segment segment, int from, int to) {
+    fits = PageCache.holdsAllStores();
+    isTooLarge = !fits;
+    if (fits && tolerance > 0) {
+      tolerance--;
+      checksLeft = 0;
       return false;
     }
-    return part.load().isLoaded();
+    checksLeft = isTooLarge ? HITS_IF_TOO_LARGE : HITS_TO_WARM;
+    ByteBuffer discarded = ByteBuffer.allocate(Math.min(to - from, MAX_READ_BYTES));
+    try (StorageFile file = files.open(segment.path, OpenMode.READ)) {
+      for (int at = from; at < to; at += discarded.limit()) {
+        file.read(discarded.clear().limit(Math.min(to - at, discarded.capacity())), at);
+      }
+      return true;
+    } catch (IOException e) {
+      return false; // the mapping is still readable, or else its fault reports the failure
+    }
   }
 }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Release stores spare each write a memory fence.
  */
 public final class Segment {
-  private static final int SMALL_RECORD_BYTES = 512;
+  /** A read of a key also reads the value of a record up to this size, to verify both. */
+  public static final int SMALL_RECORD_BYTES = 512;
 
   public final long id;
   final int slot;
@@ -97,9 +98,14 @@ public final class Segment {
 
   /** Returns whether all pages are cached; a partial write to an uncached page reads it first. */
   boolean isInMemory() {
+    return isInMemory(0, limit);
+  }
+
+  /** Returns whether the pages between two offsets are cached. */
+  public boolean isInMemory(int from, int to) {
     ByteBuffer map = mapping.beginRead();
     try {
-      return !(map.slice(0, limit) instanceof MappedByteBuffer written) || written.isLoaded();
+      return !(map.slice(from, to - from) instanceof MappedByteBuffer part) || part.isLoaded();
     } finally {
       mapping.endRead(map);
     }
@@ -129,12 +135,20 @@ public final class Segment {
 
   /** Prepares a random read of a record, or only of its key; see {@link ColdReads}. */
   public void fetch(int offset, boolean withValue) {
-    ByteBuffer map = mapping.beginRead();
-    try {
-      cold.fetch(map, offset, limit, withValue);
-    } finally {
-      mapping.endRead(map);
-    }
+    cold.fetch(this, offset, offset, withValue ? Integer.MAX_VALUE : SMALL_RECORD_BYTES);
+  }
+
+  /**
+   * Prepares a random read of the records between two offsets, inclusive. Of the last, it covers up
+   * to {@code valueBytes} of the value.
+   */
+  public void fetch(int first, int last, int valueBytes) {
+    cold.fetch(this, first, last, valueBytes);
+  }
+
+  /** Returns about how much of the file holds records. */
+  long writtenBytes() {
+    return file == null ? limit : live();
   }
 
   private long longAt(int offset) {

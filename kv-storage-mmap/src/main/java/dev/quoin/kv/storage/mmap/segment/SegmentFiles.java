@@ -24,7 +24,7 @@ public final class SegmentFiles {
   private final DamageReports damages;
   private final SpareSegments spares;
   private final boolean mappedWrites;
-  private final ColdReads cold = new ColdReads();
+  private final ColdReads cold;
   private final ReentrantLock deleteLock = new ReentrantLock();
 
   /** A spare whose deletion has begun. */
@@ -38,10 +38,15 @@ public final class SegmentFiles {
       SpareSegments spares,
       boolean mappedWrites) {
     this.files = files;
+    this.cold = new ColdReads(files);
     this.directory = directory;
     this.damages = damages;
     this.spares = spares;
     this.mappedWrites = mappedWrites;
+  }
+
+  public ColdReads coldReads() {
+    return cold;
   }
 
   public static String name(long id) {

@@ -1,17 +1,19 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.spi.internal.PageCache;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The segments in use, in an open-addressing table by slot that is at most half full. The array is
  * copy-on-write, so readers need no lock; it changes only when a segment is added or retired.
  */
-public final class SegmentSet {
+public final class SegmentSet implements LongSupplier {
   private volatile @Nullable Segment[] segments = new Segment[1];
 
   @GuardedBy("this")
@@ -61,6 +63,16 @@ public final class SegmentSet {
     }
     all.sort(Comparator.comparingLong(segment -> segment.id));
     return all;
+  }
+
+  /** Returns about how many bytes the segments hold, for the {@link PageCache}. */
+  @Override
+  public long getAsLong() {
+    long bytes = 0;
+    for (Segment segment : segments) {
+      bytes += segment == null ? 0 : segment.writtenBytes();
+    }
+    return bytes;
   }
 
   public synchronized void add(Segment segment) {
