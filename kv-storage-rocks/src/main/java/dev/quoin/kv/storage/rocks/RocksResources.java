@@ -2,6 +2,7 @@ package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.MachineMemory;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.DBOptions;
 import org.rocksdb.LRUCache;
@@ -16,14 +17,22 @@ import org.rocksdb.WriteBufferManager;
  * <p>The creator must close this object when it will open no more engines with it. Engines that are
  * still open keep using the memory, which is freed when the last of them closes. Engines opened
  * without explicit resources share a default instance of {@value #DEFAULT_CACHE_BYTES} + {@value
- * #DEFAULT_WRITE_BUFFER_BYTES} bytes, which exists while any of them is open.
+ * #DEFAULT_WRITE_BUFFER_BYTES} bytes, which exists while any of them is open. It is smaller if the
+ * maximum heap size leaves less than 1 GiB of the machine's or container's memory.
  */
 public final class RocksResources implements AutoCloseable {
-  /** The block cache size, in bytes, shared by engines opened without explicit resources. */
+  /**
+   * The largest block cache size, in bytes, shared by engines opened without explicit resources.
+   */
   public static final long DEFAULT_CACHE_BYTES = 256L << 20;
 
-  /** The memtable budget, in bytes, shared by engines opened without explicit resources. */
+  /** The largest memtable budget, in bytes, shared by engines opened without explicit resources. */
   public static final long DEFAULT_WRITE_BUFFER_BYTES = 256L << 20;
+
+  /** What the JVM and RocksDB's own threads take outside the heap. */
+  private static final long OVERHEAD_BYTES = 192L << 20;
+
+  private static final long MIN_DEFAULT_BYTES = 16L << 20;
 
   private static @Nullable RocksResources defaultInstance;
 
@@ -76,7 +85,10 @@ public final class RocksResources implements AutoCloseable {
     synchronized (RocksResources.class) {
       RocksResources found = defaultInstance;
       if (found == null || !found.tryRetain()) {
-        found = new RocksResources(DEFAULT_CACHE_BYTES, DEFAULT_WRITE_BUFFER_BYTES);
+        long share = share(MachineMemory.totalBytes(), Runtime.getRuntime().maxMemory());
+        found =
+            new RocksResources(
+                Math.min(share, DEFAULT_CACHE_BYTES), Math.min(share, DEFAULT_WRITE_BUFFER_BYTES));
         found.retain();
         // Drop the creator's reference, so that only engines keep the default instance alive.
         found.release();
@@ -84,6 +96,16 @@ public final class RocksResources implements AutoCloseable {
       }
       return found;
     }
+  }
+
+  /**
+   * Returns the most that the cache or the memtables may take by default. A third share remains,
+   * because memtables exceed their budget while they are flushed. A heap that may grow to nearly
+   * all memory is not expected to.
+   */
+  static long share(long memoryBytes, long heapBytes) {
+    long spare = Math.max(memoryBytes - heapBytes, memoryBytes / 8);
+    return Math.max(MIN_DEFAULT_BYTES, (spare - OVERHEAD_BYTES) / 3);
   }
 
   /** Drops a reference, and frees the memory if it was the last. */
