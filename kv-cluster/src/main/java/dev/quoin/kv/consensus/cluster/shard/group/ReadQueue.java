@@ -3,29 +3,42 @@ package dev.quoin.kv.consensus.cluster.shard.group;
 import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs the gets of one replica in order, on one thread at a time, so that an engine that hangs
- * holds up no other replica. The gets of a quorum round wake that thread once, and their responses
- * leave together, so a get that waits for the disk also delays those just before it. Thread-safe.
+ * Runs the gets of one replica on threads of its own, so that an engine that hangs holds up no
+ * other replica. The gets of a quorum round wake one thread once, and their responses leave
+ * together. While gets are slow, as when they read from the disk, further threads let them overlap.
+ * Thread-safe.
  */
 final class ReadQueue implements Executor {
   /** How long responses are collected while the following gets run. */
   private static final long BURST_NANOS = 500_000;
 
-  /** The waiting gets, after the one that is running. */
+  /** A burst that ends after fewer gets is slow. A get from memory takes a few microseconds. */
+  private static final int FEW_GETS = 16;
+
+  private static final int MAX_HELPERS = 15;
+
   private final Queue<Runnable> gets = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong completed = new AtomicLong();
+  private final AtomicInteger runningBursts = new AtomicInteger();
+  private final Semaphore helpers = new Semaphore(MAX_HELPERS);
+  private final Scheduler scheduler;
   private final Clock clock;
   private final Runnable wakeUp;
 
   ReadQueue(Platform platform) {
+    this.scheduler = platform.scheduler();
     this.clock = platform.clock();
     this.wakeUp = new SerialTask(platform.scheduler()::execute, this::drain)::run;
   }
@@ -39,7 +52,7 @@ final class ReadQueue implements Executor {
 
   /** Returns whether a get is running or waiting. */
   boolean isBusy() {
-    return !gets.isEmpty();
+    return !gets.isEmpty() || runningBursts.get() > 0;
   }
 
   /** Returns the number of gets that have run. */
@@ -48,22 +61,62 @@ final class ReadQueue implements Executor {
   }
 
   private void drain() {
-    while (isBusy()) {
-      Burst.run(this::runGets);
+    while (!gets.isEmpty()) {
+      if (runBurst()) {
+        addHelper();
+      }
     }
   }
 
-  private void runGets() {
-    long began = clock.nanos();
-    do {
+  private void addHelper() {
+    if (!gets.isEmpty() && helpers.tryAcquire()) {
       try {
-        gets.element().run();
+        scheduler.execute(this::help);
+      } catch (RuntimeException | Error e) {
+        helpers.release();
+        throw e;
+      }
+    }
+  }
+
+  private void help() {
+    try {
+      while (runBurst()) {
+        addHelper();
+      }
+    } finally {
+      helpers.release();
+    }
+  }
+
+  /** Runs gets and sends their responses. Returns whether the gets were slow. */
+  private boolean runBurst() {
+    AtomicBoolean isSlow = new AtomicBoolean();
+    runningBursts.incrementAndGet();
+    try {
+      Burst.run(() -> isSlow.set(runGets()));
+    } finally {
+      runningBursts.decrementAndGet();
+    }
+    return isSlow.get();
+  }
+
+  private boolean runGets() {
+    long began = clock.nanos();
+    int count = 0;
+    for (Runnable get = gets.poll(); get != null; get = gets.poll()) {
+      try {
+        get.run();
       } finally {
-        gets.remove();
         completed.incrementAndGet();
       }
       // Do not let one get's interrupt status leak into the next.
       Thread.interrupted();
-    } while (isBusy() && clock.nanos() - began < BURST_NANOS);
+      count++;
+      if (clock.nanos() - began >= BURST_NANOS) {
+        return count < FEW_GETS;
+      }
+    }
+    return false;
   }
 }

@@ -8,6 +8,9 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +52,37 @@ class ReadQueueTest {
 
     Awaits.until(() -> events.size() == 4);
     assertThat(events).containsExactly("get", "flush", "get", "flush");
+  }
+
+  @Test
+  void getsOverlapAfterASlowOne() throws Exception {
+    CompletableFuture<Boolean> disk = new CompletableFuture<>();
+    Burst.run(() -> {
+      get(Duration.ofMillis(1));
+      queue.execute(disk::join);
+      queue.execute(() -> events.add("hot"));
+    });
+
+    Awaits.until(() -> events.contains("hot"));
+    assertThat(queue.isBusy()).isTrue();
+    disk.complete(true);
+    Awaits.until(() -> !queue.isBusy());
+    assertThat(queue.completed()).isEqualTo(3);
+  }
+
+  @Test
+  void quickGetsStayOnOneThreadHoweverManyWait() throws Exception {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    Burst.run(() -> {
+      for (int i = 0; i < 10_000; i++) {
+        queue.execute(() -> {
+          threads.add(Thread.currentThread());
+          clock.advance(Duration.ofNanos(5_000));
+        });
+      }
+    });
+
+    Awaits.until(() -> queue.completed() == 10_000);
+    assertThat(threads).hasSize(1);
   }
 }
