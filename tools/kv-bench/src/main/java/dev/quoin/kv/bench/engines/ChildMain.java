@@ -7,6 +7,7 @@ import dev.quoin.kv.bench.run.Label;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.bench.run.ResultJson;
 import dev.quoin.kv.bench.workload.AgedStore;
+import dev.quoin.kv.bench.workload.ColdStore;
 import dev.quoin.kv.bench.workload.Dataset;
 import dev.quoin.kv.bench.workload.DumpData;
 import dev.quoin.kv.bench.workload.Floors;
@@ -44,7 +45,8 @@ final class ChildMain {
   enum Stage {
     WORKLOADS,
     AGE,
-    RECOVER
+    RECOVER,
+    COLD
   }
 
   /** Where a child gets its data: from a converted dump, or else by generating it. */
@@ -153,6 +155,7 @@ final class ChildMain {
       case WORKLOADS -> StoreRun.run(trial);
       case AGE -> AgedStore.age(trial);
       case RECOVER -> AgedStore.recover(trial);
+      case COLD -> ColdStore.run(trial);
     }
   }
 }

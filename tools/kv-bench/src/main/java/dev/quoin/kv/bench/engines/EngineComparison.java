@@ -12,6 +12,7 @@ import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.Row;
 import dev.quoin.kv.bench.workload.RunPlan;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.spi.internal.MachineMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,18 @@ record EngineComparison(
   /** Below this size, data fits in the write buffers and preallocated files of an engine. */
   private static final long SMALL_BYTES = 64 << 20;
 
+  /** The workload that runs only on request, because it takes nearly all memory. */
+  static final String COLD = "cold";
+
+  /** For that workload, the ratio of the data to the free memory. */
+  private static final int COLD_FACTOR = 3;
+
+  /** Less data would leave too little memory for the system and the stores. */
+  static final long MIN_COLD_BYTES = COLD_FACTOR * (1L << 30);
+
+  private static final long MIN_COLD_HEAP_MIB = 512;
+  private static final long JVM_MIB = 200;
+
   private static final String BUSY =
       "Other programs were using the CPU, so the results may be distorted.";
 
@@ -50,6 +63,9 @@ record EngineComparison(
       throws IOException, InterruptedException {
     for (ChildMain.Source source : sources) {
       checkSpace(source, directory);
+      if (plans.getFirst().has(Row.COLD_GET) && source.bytes() < MIN_COLD_BYTES) {
+        throw options.tooLittleForCold(source);
+      }
     }
     Set<String> warnings = new LinkedHashSet<>();
     if (sources.stream().anyMatch(source -> source.bytes() < SMALL_BYTES)) {
@@ -117,7 +133,7 @@ record EngineComparison(
         if (isDue(stage, name, source, plan)) {
           new ChildMain.Job(contenders, name, source, plan, stage)
               .fork(
-                  options.heap,
+                  stage == ChildMain.Stage.COLD ? heapForColdData(source) : options.heap,
                   options.jvmOptions,
                   directory,
                   step -> terminal.showStatus("round %s: %s: %s".formatted(round, run, step)),
@@ -130,6 +146,17 @@ record EngineComparison(
     Directories.remove(directory);
   }
 
+  /**
+   * Returns a heap size that leaves memory for a third of the data. A process touches its whole
+   * heap when it starts.
+   */
+  private String heapForColdData(ChildMain.Source source) {
+    long taken = MachineMemory.cacheBytes() - source.bytes() / COLD_FACTOR;
+    // The JVM needs about 2% more for its collector, and some memory whatever its heap.
+    long mib = (taken >> 20) * 39 / 40 - JVM_MIB;
+    return mib > MIN_COLD_HEAP_MIB ? mib + "m" : options.heap;
+  }
+
   /** Returns whether to run a stage. A contender that has failed does not run again. */
   private boolean isDue(ChildMain.Stage stage, String name, ChildMain.Source source, RunPlan plan) {
     if (rounds.matching(Map.of(Label.CONTENDER, name)).stream().anyMatch(Result::hasErrors)) {
@@ -137,9 +164,10 @@ record EngineComparison(
     }
     Result aged = rounds.median(Row.AGED.labels(name, source.valueBytes(), plan.durability()));
     return switch (stage) {
-      case WORKLOADS -> true;
+      case WORKLOADS -> !plan.workloads().equals(List.of(COLD));
       case AGE -> plan.has(Row.AGED) && !name.equals(Floors.NAME);
       case RECOVER -> aged.ran() && aged.problem() == null;
+      case COLD -> plan.has(Row.COLD_GET) && !name.equals(Floors.NAME);
     };
   }
 
@@ -161,6 +189,11 @@ record EngineComparison(
         "runs",
         "medians of %s interleaved round(s) in new JVMs; heap %s; at most %s s per workload; seed %s"
             .formatted(repeats, options.heap, plan.capSeconds(), plan.seed()));
+    if (plan.has(Row.COLD_GET)) {
+      header.put(
+          COLD,
+          "a larger heap leaves memory for a third of the data; gets and overwrites run five times as long as other workloads");
+    }
     header.put("flags", String.join(" ", ChildProcess.flags(options.heap)));
     if (!options.jvmOptions.isEmpty()) {
       header.put("jvm options", String.join(" ", options.jvmOptions));

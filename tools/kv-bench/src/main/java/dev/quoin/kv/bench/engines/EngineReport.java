@@ -49,6 +49,7 @@ record EngineReport(
                   Metric.SECONDS,
                   Metric.DISK,
                   Metric.AMPLIFICATION,
+                  Metric.READ,
                   Metric.INDEX,
                   Metric.HEAP,
                   Metric.NATIVE))
@@ -120,6 +121,12 @@ record EngineReport(
     if (!rounds.matching(Map.of(Label.WORKLOAD, Row.AGED.text())).isEmpty()) {
       notes.add(
           "aged: every key was overwritten three times, without explicit compaction. Memory includes RocksDB's block cache, but not the page cache, which the other engines use instead.");
+    }
+    List<Result> cold = rounds.matching(Map.of(Label.WORKLOAD, Row.COLD_GET.text()));
+    if (cold.stream()
+        .anyMatch(row -> row.problem() == null && Double.isNaN(row.get(Metric.READ)))) {
+      notes.add(
+          "cold: the bytes read are missing, because this system or file system does not count them, or the data stayed in memory.");
     }
     Map<String, Set<String>> caveats = new LinkedHashMap<>();
     Map<String, Set<String>> skipped = new LinkedHashMap<>();

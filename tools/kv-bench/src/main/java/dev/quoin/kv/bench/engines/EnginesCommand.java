@@ -80,6 +80,10 @@ import picocli.CommandLine.Option;
                         measures disk and memory. Then halts the process, and times
                         the recovery with a warm page cache. Skipped if the writes
                         take too long.
+          cold          Gets, skewed gets, overwrites and a scan of data that is three
+                        times as large as the memory, with the bytes read for each. It
+                        needs at least 3 GiB of data, and fills the rest of the memory
+                        with its heap, so it runs only if --workloads names it.
 
         Columns of --details:
           p50 to max    Latency in microseconds.
@@ -92,6 +96,7 @@ import picocli.CommandLine.Option;
           time ms       The duration of a single long operation, such as a scan or a
                         compaction.
           disk/live     Disk space per byte of live data.
+          read KiB      What the process reads from the disk per operation.
           idx B/key     Index memory per key.\
         """)
 public final class EnginesCommand extends BenchCommand {
@@ -156,7 +161,7 @@ public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--workloads",
       split = ",",
-      description = "Workloads to run (default: all; --settings lists them).")
+      description = "Workloads to run (default: all, which excludes cold; --settings lists them).")
   List<String> workloads = List.of("all");
 
   @Option(
@@ -355,6 +360,12 @@ public final class EnginesCommand extends BenchCommand {
     check(!isDump, "the report would overwrite the dump %s", file);
   }
 
+  RuntimeException tooLittleForCold(ChildMain.Source source) {
+    return usage(
+        "--workloads cold: the data has %s MiB (expected: >= %s); try --keys 1000000 --value-bytes 4096"
+            .formatted(source.bytes() >> 20, EngineComparison.MIN_COLD_BYTES >> 20));
+  }
+
   /** Returns the time in which rounds must fit, or null if the user has chosen their number. */
   @Nullable Duration timeLimit() {
     return givenOr("--repeats", true, false) ? null : Duration.ofMinutes(10);
@@ -388,6 +399,9 @@ public final class EnginesCommand extends BenchCommand {
   private List<RunPlan> plans() {
     List<String> chosen =
         new ArrayList<>(select("--workloads", workloads, List.copyOf(Row.workloads().keySet())));
+    if (!workloads.contains(EngineComparison.COLD)) {
+      chosen.remove(EngineComparison.COLD);
+    }
     List<String> levels = durabilities.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     List<RunPlan> plans = new ArrayList<>();
     for (String level : select("--durability", levels, List.of("none", "buffered", "sync"))) {

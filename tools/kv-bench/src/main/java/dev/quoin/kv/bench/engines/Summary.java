@@ -60,7 +60,15 @@ record Summary(List<String> contenders, List<Line> lines) {
           new Measure("aged: disk", Row.AGED, Metric.DISK),
           new Measure("aged: heap", Row.AGED, Metric.HEAP),
           new Measure("aged: native memory", Row.AGED, Metric.NATIVE),
-          new Measure("aged: crash recovery", Row.RECOVER, Metric.SECONDS));
+          new Measure("aged: crash recovery", Row.RECOVER, Metric.SECONDS),
+          new Measure("cold: get", Row.COLD_GET, Metric.RATE),
+          new Measure("cold: get reads", Row.COLD_GET, Metric.READ),
+          new Measure("cold: skewed get", Row.COLD_SKEWED_GET, Metric.RATE),
+          new Measure("cold: skewed get reads", Row.COLD_SKEWED_GET, Metric.READ),
+          new Measure("cold: overwrite", Row.COLD_OVERWRITE, Metric.RATE),
+          new Measure("cold: overwrite reads", Row.COLD_OVERWRITE, Metric.READ),
+          new Measure("cold: scan", Row.COLD_SCAN, Metric.RATE),
+          new Measure("cold: scan reads", Row.COLD_SCAN, Metric.READ));
 
   /** The rounds of one contender. A contender that failed in any workload has none. */
   record Cell(String contender, boolean failed, int rounds, double min, double median, double max) {
@@ -104,7 +112,7 @@ record Summary(List<String> contenders, List<Line> lines) {
         case MIB -> "MiB";
         case MILLIS -> "ms";
         case COUNT -> "ops/s";
-        default -> "µs";
+        default -> metric == Metric.READ ? "KiB/op" : "µs";
       };
     }
 
@@ -135,7 +143,7 @@ record Summary(List<String> contenders, List<Line> lines) {
       return switch (metric.unit()) {
         case MIB -> 1 << 20;
         case MILLIS -> 0.002;
-        default -> 0;
+        default -> metric == Metric.READ ? 0.5 : 0;
       };
     }
 

@@ -42,6 +42,8 @@ public enum Metric {
   APPARENT("apparentBytes", "files MiB", Unit.MIB),
   /** Space amplification: bytes on disk per byte of live keys and values. */
   AMPLIFICATION("diskPerLiveByte", "disk/live", Unit.PLAIN),
+  /** The data that the whole process reads from the disk per operation. */
+  READ("readKibPerOp", "read KiB", Unit.PLAIN),
   INDEX("indexBytesPerKey", "idx B/key", Unit.PLAIN),
   /** The heap in use after a garbage collection. */
   HEAP("heapBytes", "heap MiB", Unit.MIB),

@@ -72,6 +72,13 @@ public enum Row {
   AGED("aged", null),
   /** The time to open that store after a crash and read the first value. */
   RECOVER("aged", null),
+  /** Reads of random keys of a {@link ColdStore}. */
+  COLD_GET("cold", null),
+  /** Likewise, but 999 in 1,000 go to a scattered hundredth of the keys. */
+  COLD_SKEWED_GET("cold", null),
+  COLD_OVERWRITE("cold", null),
+  /** A full scan after those overwrites. */
+  COLD_SCAN("cold", null),
   /** A failure outside the other rows. */
   RUN(null, null);
 

@@ -87,6 +87,17 @@ class EngineReportTest {
   }
 
   @Test
+  void reportSaysIfTheBytesOfColdReadsWereNotCounted() {
+    add("mmap", Row.COLD_GET, Result.EMPTY.with(Metric.RATE, 100).with(Metric.READ, 4.5));
+    assertThat(report().report(List.of()).toString())
+        .containsPattern("cold: get reads +KiB/op +4.5")
+        .doesNotContain("does not count");
+
+    rate("rocks", Row.COLD_GET, 100);
+    assertThat(report().report(List.of()).toString()).contains("does not count");
+  }
+
+  @Test
   void summaryShowsTheRangeOfRoundsWithAnOutlier() {
     rate("mmap", Row.GET, 100, 200, 900);
     rate("rocks", Row.GET, 100, 200, 490);

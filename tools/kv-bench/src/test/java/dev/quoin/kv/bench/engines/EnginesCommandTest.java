@@ -241,6 +241,7 @@ class EnginesCommandTest {
       value = {
         "--contenders=nobody|--contenders: nobody (expected:",
         "--workloads=nothing|--workloads: nothing",
+        "--workloads=cold|try --keys 1000000",
         "--durability=maybe|--durability: maybe",
         "--value-bytes=1|--value-bytes: 1",
         "--reads=101|--reads: 101",
