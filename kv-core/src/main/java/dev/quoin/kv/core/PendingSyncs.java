@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
  * for Main Memory Database Systems" (1984).
  *
  * <p>There are two exceptions. If the engine has {@link Capability#COSTLY_BUFFERED_WRITES}, a
- * commit without a group syncs under its locks, and needs no ticket. And nobody waits for {@link
+ * commit without a group syncs under its locks, and needs no ticket. And no caller waits for {@link
  * EmbeddedStore#cleanup}, unless a later answer depends on it.
  */
 final class PendingSyncs {
-  /** The ticket for which nobody has to wait. */
+  /** The ticket that needs no wait. */
   static final long NONE = 0;
 
   private final EmbeddedStore store;
@@ -101,7 +101,7 @@ final class PendingSyncs {
   /**
    * Ends a commit that has unlocked its keys.
    *
-   * @param group takes over the wait; null to wait here
+   * @param group waits instead of this method; null to wait here
    * @param refusal what the commit is about to throw, which a failed sync must not replace
    */
   void end(

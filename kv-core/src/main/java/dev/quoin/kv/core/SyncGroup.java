@@ -35,8 +35,8 @@ final class SyncGroup {
     void failed(Throwable failure);
 
     /**
-     * Offers to report the result before it is durable. Whoever accepts must reveal nothing until
-     * {@code synced} has succeeded. That future covers all earlier writes too.
+     * Offers to report the result before it is durable. A caller that accepts must reveal nothing
+     * until {@code synced} has succeeded. That future covers all earlier writes too.
      */
     default boolean holdUntil(CompletableFuture<?> synced) {
       return false;

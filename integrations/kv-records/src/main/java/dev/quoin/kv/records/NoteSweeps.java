@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While the index is being built, any row may lack its entries. Another instance then sweeps the
  * rows themselves, until it finds the table larger than a lookup would read. {@link UniqueCheck}
- * decides whether a write may go on after a sweep that has read nothing.
+ * decides whether a write may proceed after a sweep that has read nothing.
  */
 final class NoteSweeps<V> {
   /** The most rows that cannot be indexed that each sweep reads again. */

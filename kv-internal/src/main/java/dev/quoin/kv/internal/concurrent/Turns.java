@@ -124,7 +124,7 @@ public final class Turns<K> {
     return !lines.containsKey(key);
   }
 
-  /** Removes a member, and returns the one that takes over its turn, if any. */
+  /** Removes a member, and returns the one that gets its turn, if any. */
   private synchronized @Nullable Turn leave(Turn turn) {
     Line line = turn.line;
     turn.line = null;

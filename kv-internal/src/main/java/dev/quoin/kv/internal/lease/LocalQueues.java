@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A ticket cannot get a permit while enough tickets of its own lease are ahead of it, so it
  * waits for those in memory, without a read or a watch. And no ticket can join ahead of another, so
- * one read of the whole queue tells all tickets of the lease which keys they must check.
+ * one read of the whole queue shows all tickets of the lease which keys they must check.
  */
 final class LocalQueues {
   /** With more keys than this to check, besides those of the holders, a scan is cheaper. */
@@ -95,7 +95,7 @@ final class LocalQueues {
     /**
      * Makes every present and future ticket of the line read the queue for itself. That is needed
      * if some tickets wait in the order of the keys, because only so does each find out whether it
-     * blocks one of those. It also tells each at once that the store has closed.
+     * blocks one of those. It also ends each wait at once when the store closes.
      */
     void wakeAll() {
       List<Place> all;

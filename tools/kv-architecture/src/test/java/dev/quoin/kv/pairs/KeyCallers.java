@@ -187,8 +187,8 @@ final class KeyCallers {
   }
 
   /**
-   * Keeps each transaction open from one round to the next, and so through the events. Nobody else
-   * writes its key, so only the loss of the keyspace is a conflict.
+   * Keeps each transaction open from one round to the next, and so through the events. No other
+   * caller writes its key, so only the loss of the keyspace is a conflict.
    */
   static final class Handles extends OfKeys {
     private @Nullable OpenTransaction open;

@@ -101,7 +101,7 @@ final class TextCall implements Responder, Runnable {
 
   @Override
   public boolean holdUntil(CompletableFuture<?> synced, boolean isRead) {
-    // A command that goes on to write would otherwise wait for two syncs.
+    // A command that then writes would otherwise wait for two syncs.
     boolean accepts = mayHold || isRead;
     if (accepts) {
       hold = synced;
