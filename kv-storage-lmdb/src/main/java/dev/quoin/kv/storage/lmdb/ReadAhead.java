@@ -1,6 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
-import dev.quoin.kv.spi.internal.PageCache;
+import dev.quoin.kv.internal.engine.PageCache;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.function.LongSupplier;

@@ -2,7 +2,7 @@ package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.internal.PageCache;
+import dev.quoin.kv.internal.engine.PageCache;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.storage.mmap.segment.IoErrors;
 import dev.quoin.kv.storage.mmap.segment.Manifest;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.storage.mmap;
 
+import dev.quoin.kv.internal.engine.PageCache;
 import dev.quoin.kv.spi.internal.MachineMemory;
-import dev.quoin.kv.spi.internal.PageCache;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.util.ArrayList;
 import java.util.List;

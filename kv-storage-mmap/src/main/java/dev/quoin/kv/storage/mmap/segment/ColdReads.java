@@ -1,6 +1,6 @@
 package dev.quoin.kv.storage.mmap.segment;
 
-import dev.quoin.kv.spi.internal.PageCache;
+import dev.quoin.kv.internal.engine.PageCache;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.StorageFile;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quoin.kv.spi.internal.PageCache;
+import dev.quoin.kv.internal.engine.PageCache;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
-package dev.quoin.kv.spi.internal;
+package dev.quoin.kv.internal.engine;
 
+import dev.quoin.kv.spi.internal.MachineMemory;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.Collections;
