@@ -117,7 +117,11 @@ public final class RocksOptions {
   }
 
   long tableBufferBytes() {
-    return values.get(TABLE_BUFFER_BYTES);
+    long bytes = values.get(TABLE_BUFFER_BYTES);
+    // Writers wait for flushes only once a table has four memtables, whatever their budget.
+    return values.isSet(TABLE_BUFFER_BYTES) || resources != null
+        ? bytes
+        : Math.min(bytes, RocksResources.DEFAULT_SHARE_BYTES / 4);
   }
 
   int blockBytes() {
@@ -199,7 +203,8 @@ public final class RocksOptions {
 
     /**
      * Sets the size at which a table's memtable is flushed, from 64 KiB to 4 GiB. The engine uses a
-     * smaller size if it has less than 8 GiB of disk space. Default: 64 MiB.
+     * smaller size if it has less than 8 GiB of disk space. Default: 64 MiB, or less if the default
+     * {@link RocksResources} are small.
      */
     public Builder tableBufferBytes(long value) {
       return with(TABLE_BUFFER_BYTES, value);

@@ -29,10 +29,13 @@ public final class RocksResources implements AutoCloseable {
   /** The largest memtable budget, in bytes, shared by engines opened without explicit resources. */
   public static final long DEFAULT_WRITE_BUFFER_BYTES = 256L << 20;
 
-  /** What the JVM and RocksDB's own threads take outside the heap. */
-  private static final long OVERHEAD_BYTES = 192L << 20;
+  /** What the JVM, RocksDB's own threads and the allocator's gaps take outside the heap. */
+  private static final long OVERHEAD_BYTES = 256L << 20;
 
   private static final long MIN_DEFAULT_BYTES = 16L << 20;
+
+  static final long DEFAULT_SHARE_BYTES =
+      share(MachineMemory.totalBytes(), Runtime.getRuntime().maxMemory());
 
   private static @Nullable RocksResources defaultInstance;
 
@@ -85,10 +88,10 @@ public final class RocksResources implements AutoCloseable {
     synchronized (RocksResources.class) {
       RocksResources found = defaultInstance;
       if (found == null || !found.tryRetain()) {
-        long share = share(MachineMemory.totalBytes(), Runtime.getRuntime().maxMemory());
         found =
             new RocksResources(
-                Math.min(share, DEFAULT_CACHE_BYTES), Math.min(share, DEFAULT_WRITE_BUFFER_BYTES));
+                Math.min(DEFAULT_SHARE_BYTES, DEFAULT_CACHE_BYTES),
+                Math.min(DEFAULT_SHARE_BYTES, DEFAULT_WRITE_BUFFER_BYTES));
         found.retain();
         // Drop the creator's reference, so that only engines keep the default instance alive.
         found.release();
@@ -100,8 +103,8 @@ public final class RocksResources implements AutoCloseable {
 
   /**
    * Returns the most that the cache or the memtables may take by default. A third share remains,
-   * because memtables exceed their budget while they are flushed. A heap that may grow to nearly
-   * all memory is not expected to.
+   * because the allocator keeps memory that has been freed. A heap that may grow to nearly all
+   * memory is not expected to.
    */
   static long share(long memoryBytes, long heapBytes) {
     long spare = Math.max(memoryBytes - heapBytes, memoryBytes / 8);

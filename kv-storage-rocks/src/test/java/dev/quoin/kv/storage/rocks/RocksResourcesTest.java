@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RocksResourcesTest {
   @ParameterizedTest
   @CsvSource({
-    "500, 160, 49",
+    "500, 160, 28",
     "256, 128, 16",
     "2048, 1024, 256",
     "4096, 3072, 256",
