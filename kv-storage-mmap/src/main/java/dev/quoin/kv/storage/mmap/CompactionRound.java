@@ -49,6 +49,9 @@ final class CompactionRound {
   /** Number of index entries switched per acquisition of the write lock. */
   private static final int GROUP = 32;
 
+  /** The same if overwritten records must be read from the disk before each acquisition. */
+  private static final int COLD_GROUP = 1_024;
+
   private final CompactionContext context;
   private final List<Segment> victims;
   private final Set<Segment> victimSet;
@@ -297,17 +300,18 @@ final class CompactionRound {
         outputIndex++;
         switchOffset = SegmentHeader.BYTES;
       } else {
-        switchGroup(copy);
-        left -= GROUP;
+        int size = context.files().coldReads().isChecking() ? COLD_GROUP : GROUP;
+        switchGroup(copy, size);
+        left -= size;
       }
     }
   }
 
-  private void switchGroup(Segment copy) {
-    int[] offsets = new int[GROUP];
+  private void switchGroup(Segment copy, int size) {
+    int[] offsets = new int[size];
     int count = 0;
     int next = switchOffset;
-    for (; count < GROUP && next < copy.limit(); count++) {
+    for (; count < size && next < copy.limit(); count++) {
       offsets[count] = next;
       next += RecordFormat.size(copy.shapeAt(next));
     }

@@ -37,6 +37,9 @@ final class MmapCursor implements Cursor {
   /** The entries after which a scan is long enough to use a window of each sorted segment. */
   private static final int SHORT_SCAN = 128;
 
+  /** So many adjacent records suggest that the following ones are adjacent too. */
+  private static final int LONG_RUN = 8;
+
   private final Keys keys;
   private final ColdReads cold;
   private final MmapTable table;
@@ -181,10 +184,14 @@ final class MmapCursor implements Cursor {
       return whole;
     }
     byte[] start = segment.readKey(offset);
-    return table.index.confirms(
-            address, start, RecordFormat.HEADER, start.length - RecordFormat.HEADER)
-        ? start
-        : segment.read(offset);
+    if (table.index.confirms(
+        address, start, RecordFormat.HEADER, start.length - RecordFormat.HEADER)) {
+      return start;
+    }
+    if (isScattered(segment)) {
+      segment.fetch(offset, true);
+    }
+    return segment.read(offset);
   }
 
   private boolean isBeyond(Bytes key) {
@@ -236,6 +243,7 @@ final class MmapCursor implements Cursor {
 
   private void fetchInRuns() {
     for (int i = 0; i < ready; ) {
+      int begin = i;
       long first = addresses[i];
       long last = first;
       for (i++; i < ready && areAdjacent(addresses[i - 1], addresses[i]); i++) {
@@ -243,7 +251,9 @@ final class MmapCursor implements Cursor {
         last = Math.max(last, addresses[i]);
       }
       Segment segment = keys.segment(first);
-      if (isScattered(segment)) {
+      // The kernel reads ahead of consecutive reads, but backwards only around a page fault.
+      boolean movesBack = passed >= SHORT_SCAN && i - begin >= LONG_RUN && addresses[begin] > first;
+      if (isScattered(segment) && !movesBack) {
         segment.fetch(
             Address.offset(first),
             Address.offset(last),

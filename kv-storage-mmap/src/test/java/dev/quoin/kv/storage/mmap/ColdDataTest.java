@@ -185,6 +185,19 @@ class ColdDataTest {
   }
 
   @Test
+  void scanOfKeysThatHaveSinceBeenOverwrittenReadsNoWindow() {
+    try (var _ = HugeStore.open();
+        MmapEngine engine = openCold();
+        Cursor cursor = engine.scan(engine.table("t"), ScanRange.all().withoutValues())) {
+      for (int i = 0; i < 30; i++) {
+        engine.put(engine.table("t"), key(i), value(i, 100), Durability.BUFFERED);
+      }
+
+      assertThat(kibForEach(30, _ -> assertThat(cursor.next()).isTrue())).isLessThan(20);
+    }
+  }
+
+  @Test
   void overwriteReadsOnlyTheKeyOfTheOldRecord() {
     int puts = 1_200;
     try (var _ = HugeStore.open();
