@@ -278,7 +278,7 @@ final class Committer {
       int written = 0;
       try (Txn<NativeBytes> open = environment.env().txnWrite()) {
         readAhead.review(open);
-        Transaction transaction = new Transaction(open, key);
+        Transaction transaction = new Transaction(open, key, readAhead);
         for (WriteRequest request : group) {
           if (apply(request, transaction)) {
             written++;

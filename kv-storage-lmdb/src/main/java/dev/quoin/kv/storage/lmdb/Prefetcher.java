@@ -16,10 +16,10 @@ final class Prefetcher {
   private long previous;
 
   /** Prepares to read bytes of the map. */
-  void willRead(NativeBytes bytes) {
+  void willRead(long address, int length) {
     long page = MapAdvice.PAGE_BYTES;
-    long from = bytes.address() & -page;
-    long to = (bytes.address() + bytes.length() + page - 1) & -page;
+    long from = address & -page;
+    long to = (address + length + page - 1) & -page;
     if (to < low - MIN_WINDOW_BYTES || from > high + MIN_WINDOW_BYTES) {
       low = from;
       high = to;

@@ -20,6 +20,7 @@ final class ReadAhead {
   private final Clock clock;
   private final boolean isAutomatic;
   private final int pageBytes;
+  private final Prefetcher replaced = new Prefetcher();
   private volatile long fileBytes;
   private final LongSupplier size = () -> fileBytes;
   private volatile long nextReviewNanos;
@@ -45,6 +46,14 @@ final class ReadAhead {
 
   boolean isOff() {
     return isOff;
+  }
+
+  /** Prepares to replace a value, of which LMDB reads the first page. Only for the writer. */
+  void willReplace(NativeBytes value) {
+    // A page that the transaction has already changed is a copy outside the map.
+    if (value.address() >= mapAddress && value.address() < mapAddress + environment.mapBytes()) {
+      replaced.willRead(value.address(), 1);
+    }
   }
 
   /** Adapts to the store's size, if that is due. The transaction must have written nothing. */

@@ -98,14 +98,14 @@ final class Reader {
   /** Reads ahead from the key at which a cursor stands. */
   void passed(NativeBytes foundKey) {
     if (readAhead.isOff()) {
-      leaves.willRead(foundKey);
+      leaves.willRead(foundKey.address(), foundKey.length());
     }
   }
 
   /** Returns a value of the map, after requesting its pages. */
   NativeBytes prefetched(NativeBytes value) {
     if (readAhead.isOff()) {
-      values.willRead(value);
+      values.willRead(value.address(), value.length());
     }
     return value;
   }

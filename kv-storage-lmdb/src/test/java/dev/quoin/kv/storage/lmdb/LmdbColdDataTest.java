@@ -93,6 +93,19 @@ class LmdbColdDataTest {
   }
 
   @Test
+  void writesInKeyOrderReadAhead() {
+    try (var _ = HugeStore.open();
+        LmdbEngine engine = openCold(LmdbOptions.at(directory))) {
+      Table table = engine.table("t");
+      engine.delete(table, key(0), Durability.BUFFERED);
+
+      // LMDB itself reads 4 KiB of each.
+      assertThat(kibForEach(20, i -> engine.delete(table, key(1 + i), Durability.BUFFERED)))
+          .isGreaterThan(12);
+    }
+  }
+
+  @Test
   void readAheadFollowsTheSizeOfTheStores() throws IOException {
     FakeClock clock = new FakeClock();
     LmdbOptions options =
