@@ -362,8 +362,8 @@ public final class EnginesCommand extends BenchCommand {
 
   RuntimeException tooLittleForCold(ChildMain.Source source) {
     return usage(
-        "--workloads cold: the data has %s MiB (expected: >= %s); try --keys 1000000 --value-bytes 4096"
-            .formatted(source.bytes() >> 20, EngineComparison.MIN_COLD_BYTES >> 20));
+        "--workloads cold: the data has %s bytes (expected: at least %s GiB); try --keys 1000000 --value-bytes 4096"
+            .formatted(source.bytes(), EngineComparison.MIN_COLD_BYTES >> 30));
   }
 
   /** Returns the time in which rounds must fit, or null if the user has chosen their number. */
