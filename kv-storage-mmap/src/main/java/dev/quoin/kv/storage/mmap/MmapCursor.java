@@ -165,8 +165,9 @@ final class MmapCursor implements Cursor {
     if (range.keysOnly()) {
       return readKey(address);
     }
-    if (isScattered(segment)
-        && (!areFetched || RecordFormat.length(segment.shapeAt(offset)) > ADJACENT_BYTES)) {
+    if (areFetched
+        ? isScattered(segment) && RecordFormat.length(segment.shapeAt(offset)) > ADJACENT_BYTES
+        : !segment.header.ordered()) {
       segment.fetch(offset, true);
     }
     return segment.read(offset);
@@ -221,7 +222,7 @@ final class MmapCursor implements Cursor {
     for (int i = 0; i < ready; i++) {
       Segment segment = keys.segment(addresses[i]);
       int offset = Address.offset(addresses[i]);
-      if (!areFetched && (!segment.header.ordered() || passed < SHORT_SCAN)) {
+      if (!areFetched && (!segment.header.ordered() || (passed == 0 && i == 0))) {
         segment.fetch(offset, false);
       }
       unordered += segment.header.ordered() ? 0 : 1;

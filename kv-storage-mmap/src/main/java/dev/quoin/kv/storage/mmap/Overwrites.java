@@ -60,9 +60,6 @@ final class Overwrites {
    */
   private static final int HELPERS = 3;
 
-  /** The records in memory that may be settled without having been loaded. */
-  private static final int FEW = 64;
-
   /** The entries that an empty list keeps. No budget counts them, and each shard has a list. */
   private static final int MAX_IDLE = 2 * BATCH;
 
@@ -270,9 +267,10 @@ final class Overwrites {
     share.forEach(entry -> entry.isFetched = true);
     loaded = sum;
     MapFaults.surface();
+    // Records in memory are quick to settle, and a writer that had to help would be slower.
     return addresses.length > 0
         && settled < claimedUpTo
-        && added.get() - claimedUpTo > (isCold ? 0 : FEW);
+        && added.get() - claimedUpTo > (isCold ? 0 : BATCH);
   }
 
   private long touch(long address, boolean mayBeCold) {

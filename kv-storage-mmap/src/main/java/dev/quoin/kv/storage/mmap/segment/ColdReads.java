@@ -21,14 +21,14 @@ import java.nio.ByteBuffer;
  * are harmless.
  */
 public final class ColdReads {
-  /** One read in 256 is sampled. */
-  private static final int SAMPLE_BITS = 8;
+  /** One read in 1,024 is sampled. */
+  private static final int SAMPLE_BITS = 10;
+
+  /** One in 256, once the stores have been found too large. */
+  private static final int SAMPLE_BITS_IF_TOO_LARGE = 8;
 
   /** Sampled misses to ignore if the stores fit. The resulting 5,000 page faults warm them. */
-  private static final int TOLERATED_MISSES = 20;
-
-  /** The samples after which earlier misses are forgotten, so that rare ones do not accumulate. */
-  private static final int SAMPLES_TO_FORGET = 4_096;
+  private static final int TOLERATED_MISSES = 5;
 
   /** The consecutive hits that end the checks if the stores fit. */
   private static final int HITS_TO_WARM = 1_024;
@@ -92,7 +92,8 @@ public final class ColdReads {
 
   /** Samples by hashing the offset, because a shared read counter would be contended. */
   private boolean isSampled(int offset) {
-    return ((offset + samples) * 0x9E37_79B9) >>> (Integer.SIZE - SAMPLE_BITS) == 0;
+    int bits = isTooLarge ? SAMPLE_BITS_IF_TOO_LARGE : SAMPLE_BITS;
+    return ((offset + samples) * 0x9E37_79B9) >>> (Integer.SIZE - bits) == 0;
   }
 
   private void check(Segment segment, int first, int last, int valueBytes) {
@@ -114,8 +115,8 @@ public final class ColdReads {
       var _ = read(segment, nextPage, end);
     } else if (isHit && checksLeft > 0) {
       checksLeft--;
-    } else if (isHit && samples % SAMPLES_TO_FORGET == 0) {
-      tolerance = TOLERATED_MISSES;
+    } else if (isHit && samples % HITS_TO_WARM == 0) {
+      tolerance = TOLERATED_MISSES; // so that rare misses do not accumulate
     }
   }
 
