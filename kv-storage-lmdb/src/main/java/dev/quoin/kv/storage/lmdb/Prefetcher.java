@@ -8,12 +8,18 @@ final class Prefetcher {
   private static final long MIN_WINDOW_BYTES = 64 << 10;
   private static final long MAX_WINDOW_BYTES = 2 << 20;
 
+  /** A series that has reached this window continues after a few pages that lie elsewhere. */
+  private static final long LONG_WINDOW_BYTES = 256 << 10;
+
+  private static final int MAX_STRAYS = 16;
+
   // The pages that have been requested or read last.
   private long low;
   private long high;
 
   private long window;
   private long previous;
+  private int strays;
 
   /** Prepares to read bytes of the map. */
   void willRead(long address, int length) {
@@ -21,13 +27,20 @@ final class Prefetcher {
     long from = address & -page;
     long to = (address + length + page - 1) & -page;
     if (to < low - MIN_WINDOW_BYTES || from > high + MIN_WINDOW_BYTES) {
-      low = from;
-      high = to;
-      window = 0;
       if (to - from > page) {
         MapAdvice.request(from, to);
       }
-    } else if (from > previous && to > high - window / 2) {
+      strays += from == previous ? 0 : 1;
+      if (window < LONG_WINDOW_BYTES || strays > MAX_STRAYS) {
+        low = from;
+        high = to;
+        window = 0;
+      }
+      previous = from;
+      return;
+    }
+    strays = 0;
+    if (from > previous && to > high - window / 2) {
       long end = Math.max(high, to) + widen();
       MapAdvice.request(Math.max(high, from), end);
       low = from;
