@@ -90,6 +90,20 @@ class ClientSnapshotTest {
   }
 
   @Test
+  void closeThatTimesOutIsRepeatedWithoutItsCaller() throws Exception {
+    Thread reader = reader("orders", _ -> "ran");
+    received().removeFirst().answer(OPENED);
+    Awaits.until(() -> !received().isEmpty());
+    received().clear();
+
+    fixture.advanceMillis(1_500);
+    reader.join();
+
+    assertThat(results).containsExactly("ran");
+    assertThat(received()).extracting(call -> call.request).containsExactly(CLOSE);
+  }
+
+  @Test
   void viewThatIsNeverClosedIsRenewedOnlyDuringItsLifetime() throws Exception {
     Thread opener =
         Thread.startVirtualThread(() -> client.openView(Set.of("orders"), Duration.ofSeconds(20)));
