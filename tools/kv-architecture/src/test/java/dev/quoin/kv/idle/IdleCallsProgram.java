@@ -40,9 +40,11 @@ final class IdleCallsProgram {
           case "lmdb" -> new LmdbEngineFactory();
           default -> new MmapEngineFactory();
         };
+    // A background sync would bypass the stall, and make an early answer true.
+    Map<String, String> settings = Map.of("sync-interval-millis", "0");
     StallingEngine engine =
         new StallingEngine(
-            factory.open(Path.of(arguments[1]), Platform.system(), StorageListener.NONE, Map.of()));
+            factory.open(Path.of(arguments[1]), Platform.system(), StorageListener.NONE, settings));
     Random random = new Random(Long.parseLong(arguments[2]));
     Layers layers = new Layers(EmbeddedKv.open(engine), random.nextBoolean());
 
