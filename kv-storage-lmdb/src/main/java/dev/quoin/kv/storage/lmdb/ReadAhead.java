@@ -13,7 +13,7 @@ import org.lmdbjava.Txn;
  * then request what they need through a {@link Prefetcher}. LMDB's own flag cannot change while a
  * store is open and grows. Thread-safe; use only inside the gate or with exclusive access.
  */
-final class ReadAhead {
+final class ReadAhead implements LongSupplier {
   private static final long PERIOD_NANOS = Duration.ofMillis(250).toNanos();
 
   private final Environment environment;
@@ -22,7 +22,6 @@ final class ReadAhead {
   private final int pageBytes;
   private final Prefetcher replaced = new Prefetcher();
   private volatile long fileBytes;
-  private final LongSupplier size = () -> fileBytes;
   private volatile long nextReviewNanos;
   private volatile boolean isOff;
 
@@ -41,7 +40,13 @@ final class ReadAhead {
   /** Counts this store until {@link #close}. */
   void start() {
     measure();
-    PageCache.register(size);
+    PageCache.register(this);
+  }
+
+  /** Returns the size of the file at the last review. */
+  @Override
+  public long getAsLong() {
+    return fileBytes;
   }
 
   boolean isOff() {
@@ -110,6 +115,6 @@ final class ReadAhead {
   }
 
   void close() {
-    PageCache.unregister(size);
+    PageCache.unregister(this);
   }
 }

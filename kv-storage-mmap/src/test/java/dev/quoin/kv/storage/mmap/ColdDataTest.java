@@ -277,7 +277,7 @@ class ColdDataTest {
 
       long kib = kibForEach(1, _ -> engine.compact());
 
-      assertThat(kib).isLessThan(2L * keys * VALUE_BYTES >> 10);
+      assertThat(kib).isLessThan(2L * keys * VALUE_BYTES / 1024);
       assertThat(rounds.subList(1, rounds.size()))
           .isNotEmpty()
           .allMatch(bytes -> bytes < RoundInput.MIN_BYTES * 5 / 4);

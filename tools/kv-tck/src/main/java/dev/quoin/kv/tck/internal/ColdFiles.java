@@ -93,7 +93,7 @@ public final class ColdFiles {
     IntStream.range(0, count).forEach(call);
     long read = bytesRead() - before;
     assumeTrue(read > 0, "the file system counts the bytes that are read");
-    return read / count >> 10;
+    return read / count / 1024;
   }
 
   private static long bytesRead() {
