@@ -64,6 +64,12 @@ class ManualTest {
   }
 
   @Test
+  void performancePageHasTheTableOfDataLargerThanMemory() throws Exception {
+    expectTable(
+        "cold.json", Summary.of(results("cold.json"), 4096, Durability.BUFFERED, false).table());
+  }
+
+  @Test
   void performancePageHasTheCostOverTheBareLibraries() throws Exception {
     Summary summary = Summary.of(results("overhead.json"), 1024, Durability.BUFFERED, false);
     expectTable("overhead.json", Overhead.table(summary, false));
