@@ -19,6 +19,7 @@ final class Prefetcher {
 
   private long window;
   private long previous;
+  private long lastStray;
   private int strays;
 
   /** Prepares to read bytes of the map. */
@@ -30,13 +31,14 @@ final class Prefetcher {
       if (to - from > page) {
         MapAdvice.request(from, to);
       }
-      strays += from == previous ? 0 : 1;
+      strays += from == lastStray ? 0 : 1;
+      lastStray = from;
       if (window < LONG_WINDOW_BYTES || strays > MAX_STRAYS) {
         low = from;
         high = to;
         window = 0;
+        previous = from;
       }
-      previous = from;
       return;
     }
     strays = 0;
