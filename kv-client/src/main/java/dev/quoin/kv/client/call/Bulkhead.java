@@ -115,8 +115,7 @@ public final class Bulkhead implements Interceptor {
 
   private Pending queue(RequestContext context, Request request, Reply reply) {
     long now = platform.clock().nanos();
-    // A thread may also pass on the delayed call of another.
-    long began = reply.caller().equals(Thread.currentThread()) ? WorkStart.orElse(now) : now;
+    long began = reply.beganNanos(now);
     if (request instanceof Request.Transact
         && now - began > WriteWait.limitNanos(context.remainingNanos(began))) {
       reply.failed(

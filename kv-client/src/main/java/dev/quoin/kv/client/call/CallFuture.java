@@ -9,6 +9,7 @@ import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.internal.call.LargeResults;
 import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.internal.call.SharedValues;
+import dev.quoin.kv.internal.call.WorkStart;
 import dev.quoin.kv.internal.call.WriteResults;
 import dev.quoin.kv.internal.concurrent.Callbacks;
 import dev.quoin.kv.internal.wire.ResponseSize;
@@ -37,10 +38,16 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** The approximate size of an exception with its stack trace. */
   private static final int FAILURE_BYTES = 1 << 10;
 
+  private static final long NO_WORK = Long.MIN_VALUE;
+
   private final StagedCall call = new StagedCall();
   private final Function<Response, T> decoder;
   private final Executor callbacks;
   private final Thread caller = Thread.currentThread();
+  private final long workStartNanos = WorkStart.orElse(NO_WORK);
+
+  /** Set before the call starts, if a virtual thread may wait for it. */
+  private @Nullable Handover handover;
 
   /**
    * The calling thread, until {@link #start} returns. It may complete the future directly, because
@@ -124,6 +131,23 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     }
     writeRoom = accepted.writeResults().newRoom();
     return new ReservingWrite(writeRoom, chain, Objects.requireNonNull(clock));
+  }
+
+  /** Makes the waits for this call count towards a crowd, and returns the argument. */
+  Handover countedBy(Handover crowd) {
+    handover = crowd;
+    return crowd;
+  }
+
+  void countBlocked(int change) {
+    if (handover != null) {
+      handover.countBlocked(change);
+    }
+  }
+
+  @Override
+  public long beganNanos(long nowNanos) {
+    return workStartNanos == NO_WORK ? nowNanos : workStartNanos;
   }
 
   void reportTo(CallReport own) {

@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +39,7 @@ public final class Calls {
   private final Executor callbacks;
   private final AcceptedCalls accepted;
   private final ClientListener listener;
+  private final Handover handover;
 
   private Calls(
       Interceptor first,
@@ -46,7 +48,9 @@ public final class Calls {
       CallTracer callTracer,
       Executor callbacks,
       AcceptedCalls accepted,
-      ClientListener listener) {
+      ClientListener listener,
+      Handover handover) {
+    this.handover = handover;
     this.accepted = accepted;
     this.listener = listener;
     this.observed = observed;
@@ -59,12 +63,20 @@ public final class Calls {
   /** Returns an instance for blocking calls. The listener learns of the calls that it rejects. */
   public static Calls of(
       Interceptor first,
-      Clock clock,
+      Platform platform,
       CallTracer callTracer,
       AcceptedCalls accepted,
       ClientListener listener) {
     ObservedCalls observed = new ObservedCalls(first);
-    return new Calls(observed, observed, clock, callTracer, DIRECT, accepted, listener);
+    return new Calls(
+        observed,
+        observed,
+        platform.clock(),
+        callTracer,
+        DIRECT,
+        accepted,
+        listener,
+        new Handover(platform.scheduler()));
   }
 
   public AcceptedCalls accepted() {
@@ -78,21 +90,23 @@ public final class Calls {
 
   /** Returns a copy for asynchronous calls. */
   public Calls async() {
-    return new Calls(first, observed, clock, callTracer, accepted.callbacks(), accepted, listener);
+    return new Calls(
+        first, observed, clock, callTracer, accepted.callbacks(), accepted, listener, handover);
   }
 
   /** Returns a copy whose calls are {@linkplain RequestContext#isValidated validated} reads. */
   public Calls validated() {
     Interceptor flagging =
         (context, request, reply) -> first.call(context.withValidated(true), request, reply);
-    return new Calls(flagging, observed, clock, callTracer, callbacks, accepted, listener);
+    return new Calls(
+        flagging, observed, clock, callTracer, callbacks, accepted, listener, handover);
   }
 
   /** Returns a copy whose calls carry a read token, unless a router replaces it with its own. */
   public Calls withReadToken(Bytes token) {
     Interceptor adding =
         (context, request, reply) -> first.call(context.withRoute(0, token), request, reply);
-    return new Calls(adding, observed, clock, callTracer, callbacks, accepted, listener);
+    return new Calls(adding, observed, clock, callTracer, callbacks, accepted, listener, handover);
   }
 
   /** Returns a future for a call that has not started. */
@@ -102,7 +116,7 @@ public final class Calls {
 
   /** Returns a copy for blocking calls that go through {@code chain} instead. */
   public Calls via(Interceptor chain) {
-    return new Calls(chain, observed, clock, callTracer, DIRECT, accepted, listener);
+    return new Calls(chain, observed, clock, callTracer, DIRECT, accepted, listener, handover);
   }
 
   /** Starts a call whose response must be an instance of {@code kind}. */
@@ -134,8 +148,10 @@ public final class Calls {
         && !RequestType.of(request).isLongPoll()) {
       future.reportTo(new CallReport(listener, request, clock));
     }
-    Interceptor reserving = future.reserving(chain, request);
-    return future.start(reply -> callTracer.call(reserving, context, request, reply));
+    boolean mayHandOver = callbacks == DIRECT && Thread.currentThread().isVirtual();
+    Interceptor entrance =
+        mayHandOver ? future.countedBy(handover).before(chain) : future.reserving(chain, request);
+    return future.start(reply -> callTracer.call(entrance, context, request, reply));
   }
 
   /** Sends one request of a compound call, without a span of its own. */
@@ -186,6 +202,7 @@ public final class Calls {
   private static <T> T await(CallFuture<T> result, boolean cancels) {
     boolean interrupted = false;
     boolean wasOverdue = false;
+    result.countBlocked(1);
     try {
       while (true) {
         try {
@@ -207,6 +224,7 @@ public final class Calls {
     } catch (ExecutionException e) {
       throw rethrown(e.getCause() == null ? e : e.getCause(), interrupted);
     } finally {
+      result.countBlocked(-1);
       if (interrupted) {
         Thread.currentThread().interrupt();
       }

@@ -19,6 +19,11 @@ public abstract class ForwardingReply implements Reply {
   }
 
   @Override
+  public long beganNanos(long nowNanos) {
+    return delegate.beganNanos(nowNanos);
+  }
+
+  @Override
   public Thread caller() {
     return delegate.caller();
   }

@@ -31,6 +31,11 @@ public interface Reply {
     return Thread.currentThread();
   }
 
+  /** Returns when the transaction that made the call began, or else {@code nowNanos}. */
+  default long beganNanos(long nowNanos) {
+    return nowNanos;
+  }
+
   /**
    * Returns whether this reply reports the call to the client's listener. A call that may wait for
    * room for its result does, because it passes {@link CallTimer} late, twice or never.

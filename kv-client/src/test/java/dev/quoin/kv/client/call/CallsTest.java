@@ -30,7 +30,7 @@ class CallsTest {
     Calls calls =
         Calls.of(
             silent,
-            Platform.system().clock(),
+            Platform.system(),
             new CallTracer(Tracer.NONE),
             new AcceptedCalls("client", true, Platform.system()),
             ClientListener.NONE);
