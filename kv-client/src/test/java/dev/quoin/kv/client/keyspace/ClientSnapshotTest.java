@@ -101,6 +101,7 @@ class ClientSnapshotTest {
 
     assertThat(results).containsExactly("ran");
     assertThat(received()).extracting(call -> call.request).containsExactly(CLOSE);
+    client.close(); // would wait for an hour if that request counted
   }
 
   @Test
