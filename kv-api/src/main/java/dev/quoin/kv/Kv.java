@@ -73,6 +73,27 @@ public interface Kv extends AutoCloseable {
   }
 
   /**
+   * Durably raises the limits on the size of a keyspace's keys and values, without copying its
+   * entries. Creates the keyspace if necessary, as a write would. Any number of processes may call
+   * this at once, and may repeat it after a failure.
+   *
+   * <p><b>A limit is never lowered.</b> One that is already as high stays, so pass 0 to keep it.
+   *
+   * @param keyBytes the key length to allow, up to 4 KiB
+   * @param valueBytes the value length to allow, up to 16 MiB
+   * @return the limits that the keyspace has now
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if a length is out of range; {@link
+   *     ErrorCode#FORBIDDEN} without the admin permission on the keyspace; {@link
+   *     ErrorCode#UNSUPPORTED} for a read-only store, for a node or cluster that has not been
+   *     upgraded, and for keys of over 480 bytes if the store or any node uses the engine {@code
+   *     lmdb}; {@link ErrorCode#CONDITION_FAILED} if the engine of a node is unknown because the
+   *     node is down
+   */
+  default SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
+    throw Unsupported.operation("raiseLimits");
+  }
+
+  /**
    * Returns the capacity of a keyspace, which is {@link Capacity#UNLIMITED} unless one was set.
    *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} if the node is of a release without

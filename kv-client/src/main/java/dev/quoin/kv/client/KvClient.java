@@ -9,6 +9,7 @@ import dev.quoin.kv.OpenReadView;
 import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Route;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -220,6 +221,13 @@ public final class KvClient implements Kv, BackupSource {
             Calls.await(calls.call(Arguments.nanos(time), request, Function.identity())),
         platform.clock(),
         timeout);
+  }
+
+  @Override
+  public SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
+    Request.RaiseLimits raise = new Request.RaiseLimits(keyspace, keyBytes, valueBytes);
+    Arguments.checkLimits(raise);
+    return call(raise, Response.Limited.class, Response.Limited::limits);
   }
 
   @Override

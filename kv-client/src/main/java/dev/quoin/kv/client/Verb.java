@@ -60,6 +60,8 @@ public enum Verb {
   GET_CAPACITY,
   /** Sets or removes the capacity of a keyspace. */
   SET_CAPACITY,
+  /** Raises the limits on the size of a keyspace's keys and values. */
+  RAISE_LIMITS,
   /** Takes a snapshot. */
   OPEN_SNAPSHOT,
   /** Reads from a snapshot. */

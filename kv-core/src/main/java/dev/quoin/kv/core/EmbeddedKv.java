@@ -12,6 +12,7 @@ import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Route;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -24,6 +25,7 @@ import dev.quoin.kv.internal.wiring.EngineEvents;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
@@ -223,6 +225,12 @@ public final class EmbeddedKv implements Kv {
   public void setCapacity(String keyspace, Capacity capacity) {
     store.checkOpen();
     store.evictions.setCapacity(keyspace, capacity);
+  }
+
+  @Override
+  public SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
+    store.checkOpen();
+    return store.directory.raiseLimits(new Request.RaiseLimits(keyspace, keyBytes, valueBytes));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param isDurabilityChosen whether {@link #durability(Durability)} has been called. If not, an
  *     engine that is set never to sync lowers the durability to BUFFERED, instead of being refused
  * @param timeout the timeout of each call; 10 seconds by default
+ * @param keyLimitBytes the maximum key size of new keyspaces; 480 bytes by default, at most 4 KiB
  * @param valueLimitBytes the maximum value size of new keyspaces; 1 MiB by default, at most 16 MiB
  * @param route the route rule of new keyspaces; by default all keys share one route. Set it to find
  *     CROSS_SHARD errors before an application moves to a cluster
@@ -27,6 +29,7 @@ public record EmbeddedOptions(
     Durability durability,
     boolean isDurabilityChosen,
     Duration timeout,
+    int keyLimitBytes,
     int valueLimitBytes,
     RouteRule route,
     int asyncParallelism,
@@ -41,7 +44,8 @@ public record EmbeddedOptions(
           Durability.SYNC,
           false,
           Duration.ofSeconds(10),
-          1 << 20,
+          SizeLimits.DEFAULT.keyBytes(),
+          SizeLimits.DEFAULT.valueBytes(),
           RouteRule.single(),
           64,
           Integer.MAX_VALUE,
@@ -52,6 +56,12 @@ public record EmbeddedOptions(
   public EmbeddedOptions {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
+    }
+    if (keyLimitBytes < SizeLimits.DEFAULT.keyBytes()
+        || keyLimitBytes > SizeLimits.MAX.keyBytes()) {
+      throw new IllegalArgumentException(
+          "keyLimitBytes: %s (expected: %s to %s)"
+              .formatted(keyLimitBytes, SizeLimits.DEFAULT.keyBytes(), SizeLimits.MAX.keyBytes()));
     }
     if (valueLimitBytes < 1 || valueLimitBytes > MAX_VALUE_LIMIT_BYTES) {
       throw new IllegalArgumentException(
@@ -81,6 +91,7 @@ public record EmbeddedOptions(
         other,
         true,
         timeout,
+        keyLimitBytes,
         valueLimitBytes,
         route,
         asyncParallelism,
@@ -94,6 +105,26 @@ public record EmbeddedOptions(
     return new EmbeddedOptions(
         durability,
         isDurabilityChosen,
+        other,
+        keyLimitBytes,
+        valueLimitBytes,
+        route,
+        asyncParallelism,
+        asyncQueue,
+        closesEngine,
+        platform);
+  }
+
+  /**
+   * Returns a copy with the given maximum key size for new keyspaces. A store on {@code lmdb} does
+   * not open with more than the default. For existing keyspaces, see {@link
+   * EmbeddedKv#raiseLimits}.
+   */
+  public EmbeddedOptions keyLimitBytes(int other) {
+    return new EmbeddedOptions(
+        durability,
+        isDurabilityChosen,
+        timeout,
         other,
         valueLimitBytes,
         route,
@@ -109,6 +140,7 @@ public record EmbeddedOptions(
         durability,
         isDurabilityChosen,
         timeout,
+        keyLimitBytes,
         other,
         route,
         asyncParallelism,
@@ -123,6 +155,7 @@ public record EmbeddedOptions(
         durability,
         isDurabilityChosen,
         timeout,
+        keyLimitBytes,
         valueLimitBytes,
         other,
         asyncParallelism,
@@ -137,6 +170,7 @@ public record EmbeddedOptions(
         durability,
         isDurabilityChosen,
         timeout,
+        keyLimitBytes,
         valueLimitBytes,
         route,
         parallelism,
@@ -151,6 +185,7 @@ public record EmbeddedOptions(
         durability,
         isDurabilityChosen,
         timeout,
+        keyLimitBytes,
         valueLimitBytes,
         route,
         asyncParallelism,
@@ -165,6 +200,7 @@ public record EmbeddedOptions(
         durability,
         isDurabilityChosen,
         timeout,
+        keyLimitBytes,
         valueLimitBytes,
         route,
         asyncParallelism,

@@ -91,7 +91,7 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
     KeyspaceTable current = store.directory.find(name);
     KeyspaceRoute keyspace = token.find(name, current == null ? null : current.route());
     if (keyspace == null) {
-      return EmptyKeyspace.respond(read);
+      return EmptyKeyspace.respond(read, store.options.keyLimitBytes());
     }
     Deadline deadline = new Deadline(store.clock, context.deadlineNanos());
     try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {

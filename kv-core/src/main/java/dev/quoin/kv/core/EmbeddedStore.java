@@ -3,8 +3,10 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.internal.call.AcceptedCalls;
@@ -72,6 +74,8 @@ final class EmbeddedStore {
           "engine %s cannot sync with its current settings; use durability BUFFERED, or let the engine sync"
               .formatted(engine.name()));
     }
+    KeyspaceLimits.checkEngine(
+        engine.name(), engine.limits().holdsLongKeys(), "key-limit", options.keyLimitBytes());
     this.snapshots =
         new HeldSnapshots(options.platform(), HeldSnapshots.Budget.EMBEDDED, any -> false);
     this.engine = SnapshotsGiveWay.decorate(engine, snapshots);
@@ -85,7 +89,12 @@ final class EmbeddedStore {
     engine.keepRoomFor(meta);
     StoreLayout.claim(engine, meta, StoreLayout.EMBEDDED, StoreLayout.strongest(engine));
     this.directory =
-        new KeyspaceDirectory(this.engine, meta, options.valueLimitBytes(), options.route(), clock);
+        new KeyspaceDirectory(
+            this.engine,
+            meta,
+            new SizeLimits(options.keyLimitBytes(), options.valueLimitBytes()),
+            options.route(),
+            clock);
     this.revisions = new RevisionSource(this.engine, meta, options.platform());
     this.syncs = new PendingSyncs(this, options.platform().scheduler());
     this.delayedWrites = new BoundedExecutor(options.platform().scheduler()::executeBlocking, 1);

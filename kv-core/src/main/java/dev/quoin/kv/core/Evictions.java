@@ -114,7 +114,7 @@ final class Evictions {
 
   private void install(KeyspaceTable keyspace, @Nullable Evictor evictor) {
     keyspace.evictor(evictor);
-    store.directory.lifetimes().defined(keyspace.definition());
+    store.directory.lifetimes().redefine(keyspace::definition);
   }
 
   private void save(

@@ -4,18 +4,21 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.operation.Evictor;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.internal.lease.Leases;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -50,7 +53,7 @@ final class KeyspaceDirectory {
 
   private final StorageEngine engine;
   private final Table meta;
-  private final int valueLimitBytes;
+  private final SizeLimits newLimits;
   private final RouteRule route;
   private final KeyspaceLifetimes lifetimes;
   private final ConcurrentHashMap<String, KeyspaceTable> byName = new ConcurrentHashMap<>();
@@ -64,11 +67,11 @@ final class KeyspaceDirectory {
   private volatile int lastNumber;
 
   KeyspaceDirectory(
-      StorageEngine engine, Table meta, int valueLimitBytes, RouteRule route, Clock clock) {
+      StorageEngine engine, Table meta, SizeLimits newLimits, RouteRule route, Clock clock) {
     this.lifetimes = new KeyspaceLifetimes(clock);
     this.engine = engine;
     this.meta = meta;
-    this.valueLimitBytes = valueLimitBytes;
+    this.newLimits = newLimits;
     this.route = route;
     Bytes last = engine.get(meta, LAST_NUMBER);
     if (last != null) {
@@ -181,7 +184,7 @@ final class KeyspaceDirectory {
   /** Returns a route with the number {@link #ABSENT}, and the limits of a new keyspace. */
   KeyspaceRoute absent(String name) {
     return new KeyspaceRoute(
-        name, ABSENT, NO_POOL, route, EngineLimits.GUARANTEED_KEY_BYTES, valueLimitBytes);
+        name, ABSENT, NO_POOL, route, newLimits.keyBytes(), newLimits.valueBytes());
   }
 
   /**
@@ -215,7 +218,7 @@ final class KeyspaceDirectory {
     lock.lock();
     try {
       found = byName.get(name);
-      return found == null ? createLocked(name, rule, valueLimitBytes) : found;
+      return found == null ? createLocked(name, rule, newLimits.valueBytes()) : found;
     } finally {
       lock.unlock();
     }
@@ -223,7 +226,7 @@ final class KeyspaceDirectory {
 
   /** Like {@link #findOrCreate}, but throws CONDITION_FAILED if the keyspace exists. */
   void create(String name, RouteRule rule) {
-    create(name, rule, valueLimitBytes);
+    create(name, rule, newLimits.valueBytes());
   }
 
   void create(String name, RouteRule rule, int valueLimit) {
@@ -234,6 +237,29 @@ final class KeyspaceDirectory {
             ErrorCode.CONDITION_FAILED, "keyspace " + name + " already exists");
       }
       createLocked(name, rule, valueLimit);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Implements {@link dev.quoin.kv.Kv#raiseLimits}. No write sees a limit that is not durable. */
+  SizeLimits raiseLimits(Request.RaiseLimits raise) {
+    Arguments.checkLimits(raise);
+    KeyspaceLimits.checkEngine(
+        engine.name(), engine.limits().holdsLongKeys(), "the new key limit", raise.keyBytes());
+    lock.lock();
+    try {
+      KeyspaceTable keyspace = findOrCreate(raise.name());
+      KeyspaceRoute raised = keyspace.route().raisedTo(raise.keyBytes(), raise.valueBytes());
+      if (!raised.equals(keyspace.route())) {
+        try (WriteBatch batch = engine.newBatch()) {
+          put(batch, meta, raised);
+          engine.write(batch, StoreLayout.strongest(engine));
+        }
+        keyspace.route(raised);
+        lifetimes.redefine(keyspace::definition);
+      }
+      return raised.limits();
     } finally {
       lock.unlock();
     }
@@ -305,9 +331,8 @@ final class KeyspaceDirectory {
 
   private KeyspaceTable write(String name, RouteRule rule, int valueLimit) {
     int number = lastNumber + 1;
-    int keyLimit = EngineLimits.GUARANTEED_KEY_BYTES;
     KeyspaceTable created =
-        table(new KeyspaceRoute(name, number, NO_POOL, rule, keyLimit, valueLimit));
+        table(new KeyspaceRoute(name, number, NO_POOL, rule, newLimits.keyBytes(), valueLimit));
     save(engine, meta, List.of(created.definition()), number);
     lastNumber = number;
     return created;
@@ -320,16 +345,7 @@ final class KeyspaceDirectory {
     try (WriteBatch batch = engine.newBatch()) {
       for (KeyspaceDefinition keyspace : keyspaces) {
         KeyspaceRoute route = keyspace.route();
-        Bytes key = PREFIX.concat(Bytes.utf8(route.name()));
-        RouteRule rule = route.rule();
-        Bytes text = rule instanceof RouteRule.Single ? Bytes.EMPTY : Bytes.utf8(rule.toString());
-        ByteBuffer fields =
-            ByteBuffer.allocate(3 * Integer.BYTES + text.length())
-                .putInt(route.number())
-                .putInt(route.keyLimitBytes())
-                .putInt(route.valueLimitBytes())
-                .put(text.asByteBuffer());
-        batch.put(meta, key, MetaRecord.seal(key, fields));
+        put(batch, meta, route);
         if (!keyspace.capacity().isUnlimited()) {
           batch.put(
               meta,
@@ -343,5 +359,18 @@ final class KeyspaceDirectory {
           MetaRecord.seal(LAST_NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(last)));
       engine.write(batch, StoreLayout.strongest(engine));
     }
+  }
+
+  private static void put(WriteBatch batch, Table meta, KeyspaceRoute route) {
+    Bytes key = PREFIX.concat(Bytes.utf8(route.name()));
+    RouteRule rule = route.rule();
+    Bytes text = rule instanceof RouteRule.Single ? Bytes.EMPTY : Bytes.utf8(rule.toString());
+    ByteBuffer fields =
+        ByteBuffer.allocate(3 * Integer.BYTES + text.length())
+            .putInt(route.number())
+            .putInt(route.keyLimitBytes())
+            .putInt(route.valueLimitBytes())
+            .put(text.asByteBuffer());
+    batch.put(meta, key, MetaRecord.seal(key, fields));
   }
 }

@@ -18,6 +18,7 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.operation.ScannedExpiries;
 import dev.quoin.kv.spi.internal.Share;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Snapshot;
@@ -126,7 +127,7 @@ final class KeyspaceReads {
   private @Nullable KeyspaceReader reader(Bytes key) {
     KeyspaceTable keyspace = find();
     if (keyspace == null) {
-      EmptyKeyspace.checkKey(name, key);
+      Arguments.checkKey(name, key, store.options.keyLimitBytes());
       return null;
     }
     KeyspaceLimits.checkKey(keyspace.route(), key);
@@ -137,7 +138,7 @@ final class KeyspaceReads {
     KeyspaceTable keyspace = find();
     for (Bytes key : keys) {
       if (keyspace == null) {
-        EmptyKeyspace.checkKey(name, key);
+        Arguments.checkKey(name, key, store.options.keyLimitBytes());
       } else {
         KeyspaceLimits.checkKey(keyspace.route(), key);
       }
@@ -174,7 +175,7 @@ final class KeyspaceReads {
   Response execute(Request request, Deadline deadline) {
     KeyspaceTable keyspace = find();
     if (keyspace == null) {
-      return EmptyKeyspace.respond(request);
+      return EmptyKeyspace.respond(request, store.options.keyLimitBytes());
     }
     Query query = Query.of(keyspace.route(), request);
     Read<Response> read =

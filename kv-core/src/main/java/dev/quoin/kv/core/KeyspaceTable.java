@@ -22,8 +22,8 @@ final class KeyspaceTable {
 
   final EvictionLog evictionLog;
 
-  private final KeyspaceRoute route;
   private final KeyspaceReader reader;
+  private volatile KeyspaceRoute route;
   private volatile boolean dropped;
   private volatile @Nullable Evictor evictor;
 
@@ -36,6 +36,11 @@ final class KeyspaceTable {
   /** Returns the keyspace's name, number, route rule and limits. Its pool name is empty. */
   KeyspaceRoute route() {
     return route;
+  }
+
+  /** Replaces the route with one that differs only in its limits. */
+  void route(KeyspaceRoute raised) {
+    route = raised;
   }
 
   KeyspaceDefinition definition() {

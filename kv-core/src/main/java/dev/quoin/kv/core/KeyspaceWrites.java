@@ -83,7 +83,7 @@ final class KeyspaceWrites {
     }
     KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate() : find();
     if (keyspace == null) {
-      Result result = EmptyKeyspace.write(write);
+      Result result = EmptyKeyspace.write(write, store.options.keyLimitBytes());
       return Commit.run(
           store,
           StripedLocks.none(),

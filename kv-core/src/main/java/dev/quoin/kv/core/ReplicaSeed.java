@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
@@ -41,12 +42,7 @@ public record ReplicaSeed(
     Table meta = copy.table(MetaRecord.TABLE);
     StoreLayout.claim(copy, meta, StoreLayout.EMBEDDED, StoreLayout.unlogged(copy));
     KeyspaceDirectory directory =
-        new KeyspaceDirectory(
-            copy,
-            meta,
-            EmbeddedOptions.MAX_VALUE_LIMIT_BYTES,
-            RouteRule.single(),
-            platform.clock());
+        new KeyspaceDirectory(copy, meta, SizeLimits.DEFAULT, RouteRule.single(), platform.clock());
     RevisionSource revisions = new RevisionSource(copy, meta, platform);
     ReplicaSeed seed =
         new ReplicaSeed(

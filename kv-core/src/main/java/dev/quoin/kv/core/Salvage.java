@@ -146,7 +146,8 @@ public final class Salvage {
     SalvagedMetadata metadata = reader.metadata();
     Table meta = copy.table(MetaRecord.TABLE);
 
-    KeyspaceDirectory.save(copy, meta, metadata.definitions(), metadata.lastKeyspace());
+    KeyspaceDirectory.save(
+        copy, meta, rows.fitted(metadata.definitions()), metadata.lastKeyspace());
     long reserved = Math.max(0, metadata.ceiling() - rows.lastIndex());
     long unknown = metadata.isIncomplete() ? UNKNOWN_VERSIONS : 0;
     RevisionSource.save(copy, meta, rows.nextIndex() + reserved + unknown, reader.lastTimestamp());

@@ -14,6 +14,7 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Witness;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.snapshot.HeldSnapshot;
@@ -291,13 +292,16 @@ public final class StoreExport implements Export, AutoCloseable {
           ErrorCode.INVALID_ARGUMENT,
           "cannot restore into an engine that already holds data; choose a new directory");
     }
+    KeyspaceLimits.checkEngine(
+        engine.name(), engine.limits().holdsLongKeys(), layout.routes().values());
     StoreLayout.RESTORING.mark(engine);
     String copyId = "%016x".formatted(random.nextLong());
     EngineImport rows = new EngineImport(engine, image.reserveVersions(copyId), random);
     image.replay(rows::add);
     rows.flush();
     Table meta = engine.table(MetaRecord.TABLE);
-    KeyspaceDirectory.save(engine, meta, layout.definitions().values(), layout.lastKeyspace());
+    KeyspaceDirectory.save(
+        engine, meta, rows.fitted(layout.definitions().values()), layout.lastKeyspace());
     RevisionSource.save(engine, meta, rows.nextIndex(), HybridLogicalClock.at(layout.millis() + 1));
     saveIdentity(engine, layout.store());
     engine.put(meta, COPY, MetaRecord.seal(COPY, Bytes.utf8(copyId)), StoreLayout.unlogged(engine));

@@ -109,6 +109,7 @@ public final class StoreService implements AutoCloseable {
       case Request.GetKeyspace get -> definition(get);
       case Request.GetCapacity get -> new Response.Bounded(store.evictions.capacity(get.name()));
       case Request.SetCapacity set -> setCapacity(set);
+      case Request.RaiseLimits raise -> new Response.Limited(store.directory.raiseLimits(raise));
       case Request.Get get ->
           reads(request).found(get.key(), context.remainingNanos(store.clock.nanos()));
       case Request.Revalidate revalidate ->

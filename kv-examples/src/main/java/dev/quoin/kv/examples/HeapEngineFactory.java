@@ -21,6 +21,11 @@ public final class HeapEngineFactory implements StorageEngineFactory {
   }
 
   @Override
+  public boolean holdsLongKeys() {
+    return true;
+  }
+
+  @Override
   public void checkSettings(Map<String, String> settings) {
     if (!settings.isEmpty()) {
       throw KvException.notApplied(

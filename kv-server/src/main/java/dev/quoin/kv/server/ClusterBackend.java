@@ -2,6 +2,7 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
@@ -128,7 +129,7 @@ final class ClusterBackend implements NodeBackend {
         clusterConfig.listen(),
         clusterConfig.peer(),
         config.clusterId(),
-        new ClusterOptions.InitialLayout(clusterConfig.shards(), config.store().valueLimitBytes()),
+        new ClusterOptions.InitialLayout(clusterConfig.shards(), newLimits(config)),
         clusterConfig.heartbeat(),
         clusterConfig.logBytes(),
         config.sessions(),
@@ -139,12 +140,15 @@ final class ClusterBackend implements NodeBackend {
         parts.heap());
   }
 
+  private static SizeLimits newLimits(NodeConfig config) {
+    return new SizeLimits(config.store().keyLimitBytes(), config.store().valueLimitBytes());
+  }
+
   @Override
   public RequestService requests(Supplier<Map<String, String>> facts) {
     return new ClusterRequests(
         cluster,
-        new ClusterRequests.NewKeyspaces(
-            config.store().valueLimitBytes(), config.store().keyspaceLimit()),
+        new ClusterRequests.NewKeyspaces(newLimits(config), config.store().keyspaceLimit()),
         facts,
         platform.clock(),
         platform.scheduler(),

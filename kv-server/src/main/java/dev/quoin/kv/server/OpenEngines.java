@@ -40,6 +40,11 @@ final class OpenEngines {
       }
 
       @Override
+      public boolean holdsLongKeys() {
+        return factory.holdsLongKeys();
+      }
+
+      @Override
       public StorageEngine open(
           Path directory,
           Platform platform,

@@ -81,6 +81,7 @@ final class StandaloneBackend implements NodeBackend {
         parts.engine().get().open(config.data(), parts.platform(), listener, config.settings());
     EmbeddedOptions options =
         EmbeddedOptions.defaults()
+            .keyLimitBytes(config.keyLimitBytes())
             .valueLimitBytes(config.valueLimitBytes())
             .platform(parts.platform());
     return EmbeddedKv.open(

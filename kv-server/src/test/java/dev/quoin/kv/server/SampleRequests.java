@@ -97,6 +97,7 @@ record SampleRequests(String keyspace, Bytes key) {
           each(
               List.of(Capacity.ofEntries(100), Capacity.UNLIMITED),
               it -> new Request.SetCapacity(keyspace, it));
+      case RAISE_LIMITS -> List.of(new Request.RaiseLimits(keyspace, 0, 2 << 20));
       case OPEN_SNAPSHOT -> List.of(openSnapshot(), new Request.OpenSnapshot(List.of(), 1_000));
       case READ_SNAPSHOT ->
           each(

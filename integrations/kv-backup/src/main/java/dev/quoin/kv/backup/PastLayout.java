@@ -36,7 +36,9 @@ final class PastLayout {
     for (Layout.Lifetime keyspace : after.keyspaces()) {
       KeyspaceDefinition later = keyspace.definition();
       KeyspaceDefinition before = earlier.getOrDefault(keyspace.route().number(), later);
-      if (!before.equals(later) && keyspace.covers(millis)) {
+      boolean hasChanged =
+          before.quotaBytes() != later.quotaBytes() || !before.capacity().equals(later.capacity());
+      if (hasChanged && keyspace.covers(millis)) {
         repository.warnings.accept(
             "the quota or capacity of keyspace %s changed close to the restored time; the larger one applies"
                 .formatted(keyspace.route().name()));

@@ -8,6 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
@@ -15,6 +16,7 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.export.VersionFloor;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -159,7 +162,8 @@ public final class Restore implements Image {
    * EmbeddedKv.open}. Entries keep their versions, and keyspaces their capacities. The data is
    * durable on return; after a failure, discard the engine's contents.
    *
-   * @throws KvException UNSUPPORTED if the backup was taken from a cluster
+   * @throws KvException UNSUPPORTED if the backup was taken from a cluster, or the engine cannot
+   *     hold the keys that one of its keyspaces allows
    */
   public void into(StorageEngine engine) {
     StoreExport.restore(this, engine, repository.platform.random());
@@ -172,7 +176,8 @@ public final class Restore implements Image {
    * repeat finished jobs. The target keeps its own route, quota and capacity.
    *
    * @throws KvException CONDITION_FAILED if {@code target} is not empty; NOT_FOUND if the keyspace
-   *     did not exist at the restored moment
+   *     did not exist at the restored moment; TOO_LARGE, before any write, if a key exceeds the
+   *     target's limit
    */
   public void into(Keyspace target, String keyspace) {
     into(target, keyspace, key -> true);
@@ -194,6 +199,7 @@ public final class Restore implements Image {
                 .formatted(target.name(), key));
       }
     }
+    checkKeysFit(target, keyspace, keys);
     KeyspaceWriter writer = new KeyspaceWriter(target);
     replay(
         Set.of(number),
@@ -203,6 +209,55 @@ public final class Restore implements Image {
           }
         });
     writer.flush();
+  }
+
+  /** A read fails for a key that a write would reject. The backup is read only if one might. */
+  private void checkKeysFit(Keyspace target, String keyspace, Predicate<Bytes> keys) {
+    int limit = keyspace(keyspace).keyLimitBytes();
+    if (!KeyspaceLimits.allowsLongKeys(limit) || accepts(target, limit)) {
+      return;
+    }
+    int longest = largest(keyspace, keys).keyBytes();
+    if (longest > 0 && !accepts(target, longest)) {
+      throw KvException.notApplied(
+          ErrorCode.TOO_LARGE,
+          "the backup has keys of up to %s bytes, which exceeds the key limit of keyspace %s; raise it with 'kv keyspace limits', which needs the engine mmap or rocks"
+              .formatted(longest, target.name()));
+    }
+  }
+
+  private static boolean accepts(Keyspace target, int keyBytes) {
+    try {
+      var _ = target.get(Bytes.copyOf(new byte[keyBytes]));
+      return true;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.TOO_LARGE) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /**
+   * Reads the backup, and returns the longest key and value that restoring some keys would write.
+   */
+  @Internal
+  public SizeLimits largest(String keyspace, Predicate<Bytes> keys) {
+    int number = keyspace(keyspace).number();
+    AtomicInteger keyBytes = new AtomicInteger();
+    AtomicInteger valueBytes = new AtomicInteger();
+    Consumer<Row> measure =
+        row -> {
+          Bytes stored = row.stored();
+          if (keys.test(row.key())) {
+            keyBytes.accumulateAndGet(row.key().length(), Math::max);
+            int length = stored == null ? 0 : stored.length() - ValueHeader.trusted(stored).bytes();
+            valueBytes.accumulateAndGet(length, Math::max);
+          }
+        };
+    // The restore itself reports damage.
+    var _ = new Replay(repository, route, each -> each == number, measure, problem -> {}).run();
+    return new SizeLimits(keyBytes.get(), valueBytes.get());
   }
 
   @Internal

@@ -57,7 +57,8 @@ class MirrorProgramsTest {
   private static List<Step> program(long seed) {
     SplittableRandom random = new SplittableRandom(~seed);
     List<Step> program = new ArrayList<>();
-    for (Step step : Programs.generate(seed, EnumSet.allOf(Capability.class))) {
+    for (Step step :
+        Programs.generate(seed, EnumSet.complementOf(EnumSet.of(Capability.LONG_KEYS)))) {
       // A restored store is another store, which a mirror meets as lost history.
       program.add(step.equals(StoreSteps.RESTORE) ? LOSE_HISTORY : step);
       if (random.nextBoolean()) {

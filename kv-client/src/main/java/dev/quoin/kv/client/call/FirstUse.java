@@ -58,6 +58,8 @@ public final class FirstUse implements Interceptor {
           .orElse(null);
     } else if (request instanceof Request.SetCapacity capacity) {
       name = capacity.name();
+    } else if (request instanceof Request.RaiseLimits raise) {
+      name = raise.name();
     } else {
       name = request.keyspace();
     }

@@ -39,6 +39,7 @@ public final class Verbs {
       case GET_KEYSPACE -> Verb.GET_KEYSPACE;
       case GET_CAPACITY -> Verb.GET_CAPACITY;
       case SET_CAPACITY -> Verb.SET_CAPACITY;
+      case RAISE_LIMITS -> Verb.RAISE_LIMITS;
       case OPEN_SNAPSHOT -> Verb.OPEN_SNAPSHOT;
       case READ_SNAPSHOT -> Verb.READ_SNAPSHOT;
       case CLOSE_SNAPSHOT -> Verb.CLOSE_SNAPSHOT;

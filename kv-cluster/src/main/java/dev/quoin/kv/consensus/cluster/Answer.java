@@ -50,14 +50,18 @@ public record Answer(Response response, ReadToken seen) {
     return withoutPositions(capacity);
   }
 
+  public static Answer of(Response.Limited limits) {
+    return withoutPositions(limits);
+  }
+
   /** A near cache only forgets these keys, and loads them again with a linearizable read. */
   public static Answer of(Response.Invalidated keys) {
     return withoutPositions(keys);
   }
 
   /** Answers a request whose keyspace does not exist, and so has no shard. */
-  public static Answer ofAbsentKeyspace(Request request) {
-    return withoutPositions(EmptyKeyspace.respond(request));
+  public static Answer ofAbsentKeyspace(Request request, int keyLimitBytes) {
+    return withoutPositions(EmptyKeyspace.respond(request, keyLimitBytes));
   }
 
   private static Answer withoutPositions(Response response) {

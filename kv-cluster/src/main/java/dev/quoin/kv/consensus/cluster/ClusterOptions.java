@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Internal;
@@ -57,8 +58,8 @@ public record ClusterOptions(
   private static final Duration MIN_HEARTBEAT = Duration.ofMillis(10);
   private static final Duration MAX_HEARTBEAT = Duration.ofSeconds(1);
 
-  /** The shard count of the initial pool, and the maximum value size of the initial keyspace. */
-  public record InitialLayout(int shards, int valueLimitBytes) {
+  /** The shard count of the initial pool, and the limits of the initial keyspace. */
+  public record InitialLayout(int shards, SizeLimits limits) {
     /** The name of the pool and of the keyspace. */
     public static final String NAME = "default";
   }
@@ -85,7 +86,7 @@ public record ClusterOptions(
         endpoint,
         endpoint,
         "quoin",
-        new InitialLayout(3, 1 << 20),
+        new InitialLayout(3, SizeLimits.DEFAULT),
         Duration.ofMillis(100),
         DEFAULT_LOG_BYTES,
         SessionOptions.defaults(),

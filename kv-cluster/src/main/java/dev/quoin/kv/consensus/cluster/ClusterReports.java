@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.internal.status.ReplicaHealth;
@@ -49,6 +50,14 @@ public interface ClusterReports {
   /** Returns the highest feature level that each responding node supports, by name. */
   default Map<String, Integer> runningLevels() {
     return Map.of();
+  }
+
+  /**
+   * Returns whether the engine of a node holds long keys, or null if it has not reported that to
+   * this node. A node keeps the engine of its directory, so an old report is still true.
+   */
+  default @Nullable Boolean holdsLongKeys(CatalogState.Node node) {
+    return null;
   }
 
   /** Returns whether this node, or one that responds to it, has the catalog of a cluster. */

@@ -1,17 +1,22 @@
 package dev.quoin.kv.core.export;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.RandomSource;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -27,6 +32,9 @@ public final class EngineImport {
   private final long floorIndex;
   private final Map<Integer, Table> tables = new HashMap<>();
   private final Set<Integer> keyspacesWithExpiries = new HashSet<>();
+
+  /** The numbers of the keyspaces that have a key of over 480 bytes, and the longest of each. */
+  private final Map<Integer, Integer> longKeyBytes = new HashMap<>();
 
   /** One row per key, so that the engine holds the entry that each row replaces. */
   private final Map<ExpiryIndex.Place, Row> pending = new LinkedHashMap<>();
@@ -44,6 +52,9 @@ public final class EngineImport {
   public void add(Row row) {
     pending.put(new ExpiryIndex.Place(row.keyspace(), row.key()), row);
     pendingBytes += row.bytes();
+    if (row.key().length() > EngineLimits.GUARANTEED_KEY_BYTES) {
+      longKeyBytes.merge(row.keyspace(), row.key().length(), Math::max);
+    }
     if (pendingBytes >= BATCH_BYTES || pending.size() >= BATCH_ROWS) {
       flush();
     }
@@ -100,6 +111,25 @@ public final class EngineImport {
 
   private Table table(int keyspace) {
     return tables.computeIfAbsent(keyspace, number -> engine.table(StoreLayout.table(number)));
+  }
+
+  /**
+   * Returns the keyspaces, with the highest key limit for those that have received a key above
+   * their own, which could be neither read nor deleted. Salvage may have lost a limit, and a node
+   * that has missed a raise reports the old one to a backup.
+   */
+  public List<KeyspaceDefinition> fitted(Collection<KeyspaceDefinition> keyspaces) {
+    return keyspaces.stream().map(this::fitted).toList();
+  }
+
+  private KeyspaceDefinition fitted(KeyspaceDefinition keyspace) {
+    KeyspaceRoute route = keyspace.route();
+    return longKeyBytes.getOrDefault(route.number(), 0) <= route.keyLimitBytes()
+        ? keyspace
+        : new KeyspaceDefinition(
+            route.raisedTo(SizeLimits.MAX.keyBytes(), 0),
+            keyspace.quotaBytes(),
+            keyspace.capacity());
   }
 
   /** Returns the highest version index that was written. */

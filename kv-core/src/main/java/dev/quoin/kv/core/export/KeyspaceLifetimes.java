@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Tracks when this process saw keyspaces created and dropped (not in the catalog). Thread-safe. */
 public final class KeyspaceLifetimes {
@@ -37,6 +38,11 @@ public final class KeyspaceLifetimes {
             known == null
                 ? new Layout.Lifetime(definition, now(), Layout.Lifetime.NEVER)
                 : known.with(definition));
+  }
+
+  /** Reads a new definition under this lock, so that concurrent changes cannot undo each other. */
+  public synchronized void redefine(Supplier<KeyspaceDefinition> current) {
+    defined(current.get());
   }
 
   public synchronized void dropped(KeyspaceRoute route) {

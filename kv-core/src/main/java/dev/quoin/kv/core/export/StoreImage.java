@@ -3,7 +3,7 @@ package dev.quoin.kv.core.export;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -22,8 +22,6 @@ import java.util.stream.LongStream;
 @Internal
 public record StoreImage(Export store, List<String> nodes, String pool, int shards)
     implements Image {
-  private static final int DEFAULT_VALUE_BYTES = 1 << 20;
-
   @Override
   public Layout layout() {
     Layout own = store.layout();
@@ -37,8 +35,8 @@ public record StoreImage(Export store, List<String> nodes, String pool, int shar
               ++last,
               pool,
               RouteRule.tag(),
-              CommandCodec.MAX_KEY_BYTES,
-              DEFAULT_VALUE_BYTES);
+              SizeLimits.DEFAULT.keyBytes(),
+              SizeLimits.DEFAULT.valueBytes());
       keyspaces.add(inPool(KeyspaceDefinition.of(route, Capacity.UNLIMITED)));
     }
     List<Long> groups = LongStream.rangeClosed(1, shards).boxed().toList();

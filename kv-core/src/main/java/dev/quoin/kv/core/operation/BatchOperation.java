@@ -129,7 +129,7 @@ public record BatchOperation(int keyspace, List<Batch.Write> writes) implements 
     // Entries are read before any write, because only some views show a command its own changes.
     Map<Bytes, @Nullable ValueHeader> before = new HashMap<>();
     for (Batch.Write write : writes) {
-      bytes += write.key().length();
+      bytes += WriteView.countedBytes(write.key());
       bytes += write instanceof Batch.Put put ? put.value().length() : 0;
       long lifespan = lifespan(write);
       if (lifespan == Lifespan.KEPT) {

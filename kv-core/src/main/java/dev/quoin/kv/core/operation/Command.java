@@ -148,7 +148,7 @@ public sealed interface Command
 
     @Override
     public void addCostTo(WriteCost cost) {
-      cost.rewrite((long) victims.size() * ExpirySweep.MAX_REMOVAL_BYTES);
+      victims.forEach(victim -> cost.remove(victim.key()));
     }
   }
 

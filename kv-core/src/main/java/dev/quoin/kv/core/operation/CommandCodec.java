@@ -2,6 +2,7 @@ package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * the input.
  */
 public final class CommandCodec {
-  /** The maximum size of a key in a command. */
-  public static final int MAX_KEY_BYTES = 480;
+  /** The maximum size of a key in a command. Nodes below feature level 24 decode 480 bytes. */
+  public static final int MAX_KEY_BYTES = SizeLimits.MAX.keyBytes();
 
   /** The maximum size of a value in a command. */
   public static final int MAX_VALUE_BYTES = 16 << 20;
@@ -151,7 +152,7 @@ public final class CommandCodec {
     return in.number("keyspace", 1, CopyPage.Position.CHANGES - 1);
   }
 
-  /** Reads a key that every engine accepts. */
+  /** Reads a key that is not empty. */
   public static Bytes key(BinaryReader in) {
     Bytes key = in.bytes("key", MAX_KEY_BYTES);
     if (key.isEmpty()) {

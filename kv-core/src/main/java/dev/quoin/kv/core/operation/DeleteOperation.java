@@ -52,7 +52,7 @@ public record DeleteOperation(int keyspace, Bytes key, Condition condition)
       }
       exists = found != null;
     }
-    if (!view.hasRoom(1, key.length())) {
+    if (!view.hasRoom(1, WriteView.countedBytes(key))) {
       return Result.Refused.entryTooLarge();
     }
     view.remove(keyspace, key);

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -75,12 +76,13 @@ public record DeleteRangeOperation(int keyspace, KeyRange range, int limit, bool
     try (WriteView.Keys keys = view.keys(keyspace, range)) {
       while (!more && keys.next()) {
         Bytes key = keys.key();
-        bytes += key.length();
+        bytes += WriteView.countedBytes(key);
         boolean counts = !keys.isExpired();
         more =
             (counts && count == limit)
                 || !view.hasRoom(deleted.size() + 1, bytes)
-                || (isBounded && examined >= MAX_EXAMINED_BYTES);
+                || (isBounded && examined >= MAX_EXAMINED_BYTES)
+                || (!deleted.isEmpty() && endsBeforeLongKey(key, bytes));
         if (!more) {
           // The cursor's key may be a view of an array that also holds values.
           deleted.add(Bytes.copyOf(key.asByteBuffer()));
@@ -93,5 +95,11 @@ public record DeleteRangeOperation(int keyspace, KeyRange range, int limit, bool
       view.remove(keyspace, key);
     }
     return new Result.Deleted(count, more);
+  }
+
+  /** A step takes fewer long keys, so that it is no larger than one of short keys can be. */
+  private boolean endsBeforeLongKey(Bytes key, long bytes) {
+    int shortKey = EngineLimits.GUARANTEED_KEY_BYTES;
+    return key.length() > shortKey && bytes > (long) limit * shortKey;
   }
 }

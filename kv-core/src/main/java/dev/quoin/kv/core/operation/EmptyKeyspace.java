@@ -5,35 +5,33 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.storage.EngineLimits;
 
 /** The results of requests on a keyspace that does not exist. */
 public final class EmptyKeyspace {
   private EmptyKeyspace() {}
 
-  /** Returns the response to a request that does not create the keyspace. */
-  public static Response respond(Request request) {
+  /**
+   * Returns the response to a request that does not create the keyspace.
+   *
+   * @param keyLimitBytes the key limit that the keyspace would have if a write had created it
+   */
+  public static Response respond(Request request, int keyLimitBytes) {
     if (request.isWrite()) {
-      return write(request).toResponse(request);
+      return write(request, keyLimitBytes).toResponse(request);
     }
-    checkKeys(request);
+    checkKeys(request, keyLimitBytes);
     return Query.of(0, request).execute(null, 0, () -> {});
   }
 
-  private static void checkKeys(Request request) {
+  private static void checkKeys(Request request, int keyLimitBytes) {
     for (Bytes key : RequestType.keys(request)) {
-      checkKey(String.valueOf(request.keyspace()), key);
+      Arguments.checkKey(String.valueOf(request.keyspace()), key, keyLimitBytes);
     }
   }
 
-  /** Rejects a key that the keyspace would reject if a write had created it. */
-  public static void checkKey(String keyspace, Bytes key) {
-    Arguments.checkKey(keyspace, key, EngineLimits.GUARANTEED_KEY_BYTES);
-  }
-
   /** Returns the result of a write that does not create the keyspace, such as a delete. */
-  public static Result write(Request request) {
-    checkKeys(request);
+  public static Result write(Request request, int keyLimitBytes) {
+    checkKeys(request, keyLimitBytes);
     return switch (request) {
       case Request.Update _ -> new Result.Updated(null, 0);
       case Request.WriteAll all -> WriteAllOperation.noneExecuted(all);

@@ -21,7 +21,7 @@ public final class ExpirySweep {
   /** The maximum number of records per log command, so that other commands are not delayed. */
   public static final int RECORDS_PER_COMMAND = 1_000;
 
-  /** An upper bound on what the removal of one key counts toward the size of a log entry. */
+  /** An upper bound on what the removal of a short key counts toward the size of a log entry. */
   static final int MAX_REMOVAL_BYTES = 1_024;
 
   /** A record of the {@link ExpiryIndex} that is due, and the entry or lease that it points to. */

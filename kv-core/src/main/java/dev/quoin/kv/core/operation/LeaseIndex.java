@@ -41,6 +41,9 @@ public final class LeaseIndex {
 
   private static final int REAPED_PER_STEP = 500;
 
+  /** A record of the expiry index holds a long key in full, so a step takes fewer of those. */
+  private static final int REAPED_KEY_BYTES = REAPED_PER_STEP * EngineLimits.GUARANTEED_KEY_BYTES;
+
   /** The most that an edit changes, apart from the value of the entry that it attaches. */
   static final long MAX_EDIT_BYTES = (PRUNED_PER_RENEWAL + 4L) * EngineLimits.GUARANTEED_KEY_BYTES;
 
@@ -266,8 +269,13 @@ public final class LeaseIndex {
       return false;
     }
     int keyspace = keyspaceOf(lease);
+    long keyBytes = 0;
     for (Bytes member : members) {
       Bytes key = entryKey(member, view);
+      keyBytes += key.length();
+      if (keyBytes > REAPED_KEY_BYTES) {
+        break;
+      }
       view.put(
           INDEX, ExpiryIndex.key(keyspace, key, now, now), ExpiryIndex.value(key), view.stamp());
       view.remove(INDEX, member);

@@ -88,13 +88,13 @@ final class StagedView implements WriteView {
   @Override
   public void put(int keyspace, Bytes key, Bytes value, ValueHeader header) {
     stage(new Key(keyspace, key), new StoredEntry(header, value));
-    bytes += (long) key.length() + value.length();
+    bytes += (long) WriteView.countedBytes(key) + value.length();
   }
 
   @Override
   public void remove(int keyspace, Bytes key) {
     stage(new Key(keyspace, key), null);
-    bytes += key.length();
+    bytes += WriteView.countedBytes(key);
   }
 
   private void stage(Key target, @Nullable StoredEntry entry) {

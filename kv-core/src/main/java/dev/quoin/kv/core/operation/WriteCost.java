@@ -43,11 +43,13 @@ public final class WriteCost {
   public void put(Bytes key, int valueBytes, boolean expires) {
     records += expires ? 2 : 1;
     bytes += entryBytes(key, valueBytes, expires);
+    rewrittenBytes += WriteView.countedBytes(key) - key.length();
   }
 
   void remove(Bytes key) {
     records++;
     bytes += key.length();
+    rewrittenBytes += WriteView.countedBytes(key) - key.length();
   }
 
   /** Adds an upper bound on changes that depend on the stored data. */

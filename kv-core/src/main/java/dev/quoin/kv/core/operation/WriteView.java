@@ -7,6 +7,7 @@ import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,15 @@ public interface WriteView {
 
   /** What a change counts toward that maximum, in addition to its key and value. */
   int CHANGE_BYTES = 64;
+
+  /**
+   * Returns what a key counts in {@link #hasRoom}. A shard that is being split also stores a list
+   * of the changed keys, for which that method adds at most 480 bytes per change. The rest of a
+   * longer key therefore counts twice.
+   */
+  static int countedBytes(Bytes key) {
+    return key.length() + Math.max(0, key.length() - EngineLimits.GUARANTEED_KEY_BYTES);
+  }
 
   /** Returns the header for the command's writes, without an expiry. */
   ValueHeader stamp();
@@ -43,8 +53,9 @@ public interface WriteView {
   }
 
   /**
-   * Returns whether {@code count} more changes fit, given the total size of keys and values.
-   * Replicas of all releases must agree on the answer, so callers must not change how they count.
+   * Returns whether {@code count} more changes fit, given the total size of values and {@linkplain
+   * #countedBytes keys}. Replicas of all releases must agree on the answer, so callers must not
+   * change how they count.
    */
   boolean hasRoom(int count, long keysAndValues);
 
@@ -60,7 +71,7 @@ public interface WriteView {
   default @Nullable Version write(
       int keyspace, Bytes key, Bytes value, long lifespan, @Nullable ValueHeader before) {
     boolean isIndexed = Lifespan.isIndexed(lifespan);
-    long bytes = (long) key.length() + value.length();
+    long bytes = (long) countedBytes(key) + value.length();
     if (!(isIndexed ? hasRoom(2, bytes + key.length()) : hasRoom(1, bytes))) {
       return null;
     }

@@ -59,6 +59,7 @@ public final class ResponseSize {
           Response.Replicas _,
           Response.Told _,
           Response.Bounded _,
+          Response.Limited _,
           Response.SnapshotOpened _,
           Response.Exported _,
           Response.Failed _ ->

@@ -256,6 +256,9 @@ final class AuditLog implements AutoCloseable {
       Capacity capacity = ((Request.SetCapacity) request).capacity();
       fields.put("entries", Long.toString(capacity.entries()));
       fields.put("bytes", Long.toString(capacity.bytes()));
+    } else if (request instanceof Request.RaiseLimits raise) {
+      fields.put("keyBytes", Integer.toString(raise.keyBytes()));
+      fields.put("valueBytes", Integer.toString(raise.valueBytes()));
     } else if (type == RequestType.CHANGE_NODE) {
       fields.put("action", ((Request.ChangeNode) request).change().name().toLowerCase(Locale.ROOT));
       fields.put("node", ((Request.ChangeNode) request).node());

@@ -81,6 +81,7 @@ public final class ServedConfig {
         NodeLink.directory(kv).orElse(settings.config().store().data()),
         options.durability(),
         true,
+        options.keyLimitBytes(),
         options.valueLimitBytes(),
         StoreConfig.DEFAULT_KEYSPACE_LIMIT,
         Map.of());
@@ -97,6 +98,9 @@ public final class ServedConfig {
     }
     if (given.durability() != actual.durability()) {
       ignored.add("quoin.store.durability");
+    }
+    if (given.keyLimitBytes() != actual.keyLimitBytes()) {
+      ignored.add("quoin.store.key-limit");
     }
     if (given.valueLimitBytes() != actual.valueLimitBytes()) {
       ignored.add("quoin.store.value-limit");

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.config;
 
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.storage.Durability;
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param data the data directory
  * @param durability the durability of a write when it is acknowledged
  * @param isDurabilityChosen false for {@code auto}; see {@link EmbeddedOptions#isDurabilityChosen}
+ * @param keyLimitBytes the maximum key size of new keyspaces
  * @param valueLimitBytes the maximum value size of new keyspaces
  * @param keyspaceLimit the number of keyspaces at which writes stop creating new ones
  * @param settings engine-specific settings, by name
@@ -22,6 +24,7 @@ public record StoreConfig(
     Path data,
     Durability durability,
     boolean isDurabilityChosen,
+    int keyLimitBytes,
     int valueLimitBytes,
     int keyspaceLimit,
     Map<String, String> settings) {
@@ -42,6 +45,9 @@ public record StoreConfig(
             settings.path("data"),
             durability(settings, inCluster),
             !settings.text("durability").equals(AUTO),
+            (int)
+                settings.size(
+                    "key-limit", SizeLimits.DEFAULT.keyBytes(), SizeLimits.MAX.keyBytes()),
             (int) settings.size("value-limit", 1, EmbeddedOptions.MAX_VALUE_LIMIT_BYTES),
             settings.number("keyspaces", 1, 1_000_000),
             settings.freeForm("settings"));

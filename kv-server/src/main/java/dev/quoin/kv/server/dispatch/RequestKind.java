@@ -46,7 +46,8 @@ public enum RequestKind {
   LOAD,
   REVALIDATE,
   WRITE_ALL,
-  GET_KEYSPACE;
+  GET_KEYSPACE,
+  RAISE_LIMITS;
 
   /** The kinds that only read entries, except for watches. */
   public static final Set<RequestKind> READS = singleCalls(false);

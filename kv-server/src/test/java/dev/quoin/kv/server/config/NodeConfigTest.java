@@ -54,7 +54,7 @@ class NodeConfigTest {
     assertThat(config.store())
         .isEqualTo(
             new StoreConfig(
-                "mmap", Path.of("data"), Durability.SYNC, false, 1 << 20, 1000, Map.of()));
+                "mmap", Path.of("data"), Durability.SYNC, false, 480, 1 << 20, 1000, Map.of()));
     assertThat(config.sessions()).isEqualTo(SessionOptions.defaults());
     assertThat(config.listeners())
         .containsExactly(

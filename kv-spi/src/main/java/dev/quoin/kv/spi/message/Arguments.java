@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.message;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.routing.Names;
 import java.time.Duration;
 
@@ -46,8 +47,13 @@ public final class Arguments {
     if (length > limitBytes) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "keyspace %s: key of %s bytes (expected: <= %s): %s"
-              .formatted(keyspace, length, limitBytes, key));
+          "keyspace %s: key of %s bytes (expected: <= %s): %s; %s"
+              .formatted(
+                  keyspace,
+                  length,
+                  limitBytes,
+                  key,
+                  advice("key", length, SizeLimits.MAX.keyBytes())));
     }
   }
 
@@ -56,8 +62,35 @@ public final class Arguments {
     if (value.length() > limitBytes) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "keyspace %s, key %s: value of %s bytes (expected: <= %s)"
-              .formatted(keyspace, key, value.length(), limitBytes));
+          "keyspace %s, key %s: value of %s bytes (expected: <= %s); %s"
+              .formatted(
+                  keyspace,
+                  key,
+                  value.length(),
+                  limitBytes,
+                  advice("value", value.length(), SizeLimits.MAX.valueBytes())));
+    }
+  }
+
+  private static String advice(String what, int length, int max) {
+    return length > max
+        ? "the highest %s-limit is %s bytes".formatted(what, max)
+        : "raise the limit with 'kv keyspace limits' or Kv.raiseLimits, or set %s-limit for new keyspaces"
+            .formatted(what);
+  }
+
+  /** Throws INVALID_ARGUMENT unless a keyspace with this name can have these limits. */
+  public static void checkLimits(Request.RaiseLimits raise) {
+    checkKeyspace(raise.name());
+    checkLimit("key", raise.keyBytes(), SizeLimits.MAX.keyBytes());
+    checkLimit("value", raise.valueBytes(), SizeLimits.MAX.valueBytes());
+  }
+
+  private static void checkLimit(String what, int bytes, int max) {
+    if (bytes < 0 || bytes > max) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "%s limit: %s bytes (expected: 0 to %s)".formatted(what, bytes, max));
     }
   }
 

@@ -569,6 +569,21 @@ public sealed interface Request {
   }
 
   /**
+   * Raises the limits of a keyspace, as {@link dev.quoin.kv.Kv#raiseLimits} does. The response is
+   * {@link Response.Limited}.
+   *
+   * @param name the name of the keyspace
+   * @param keyBytes the key length to allow, or 0
+   * @param valueBytes the value length to allow, or 0
+   */
+  record RaiseLimits(String name, int keyBytes, int valueBytes) implements Write {
+    @Override
+    public boolean isRepeatable() {
+      return true;
+    }
+  }
+
+  /**
    * Takes a snapshot of key ranges, as {@link dev.quoin.kv.Kv#read} does. The response is {@link
    * Response.SnapshotOpened}. The node leaves out the keys that the user may not read.
    *

@@ -57,7 +57,8 @@ public enum RequestType {
   LOAD(Request.Load.class, Scope.KEY, Access.READ, Cost.SHORT),
   REVALIDATE(Request.Revalidate.class, Scope.STORE, Access.READ_SOME, Cost.LONG),
   WRITE_ALL(Request.WriteAll.class, Scope.PARTS, Access.OF_PARTS, Cost.SHORT),
-  GET_KEYSPACE(Request.GetKeyspace.class, Scope.STORE, Access.ANY_USER, Cost.SHORT);
+  GET_KEYSPACE(Request.GetKeyspace.class, Scope.STORE, Access.ANY_USER, Cost.SHORT),
+  RAISE_LIMITS(Request.RaiseLimits.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.LONG);
 
   /** The data that a request addresses. */
   public enum Scope {
@@ -197,6 +198,7 @@ public enum RequestType {
       case GET_KEYSPACE -> ((Request.GetKeyspace) request).name();
       case GET_CAPACITY -> ((Request.GetCapacity) request).name();
       case SET_CAPACITY -> ((Request.SetCapacity) request).name();
+      case RAISE_LIMITS -> ((Request.RaiseLimits) request).name();
       default -> request.keyspace();
     };
   }

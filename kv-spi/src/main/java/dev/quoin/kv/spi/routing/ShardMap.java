@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -116,7 +117,23 @@ public record ShardMap(
       String pool,
       RouteRule rule,
       int keyLimitBytes,
-      int valueLimitBytes) {}
+      int valueLimitBytes) {
+    /** Returns both limits. */
+    public SizeLimits limits() {
+      return new SizeLimits(keyLimitBytes, valueLimitBytes);
+    }
+
+    /** Returns a copy whose limits are at least the given ones. */
+    public KeyspaceRoute raisedTo(int keyBytes, int valueBytes) {
+      return new KeyspaceRoute(
+          name,
+          number,
+          pool,
+          rule,
+          Math.max(keyLimitBytes, keyBytes),
+          Math.max(valueLimitBytes, valueBytes));
+    }
+  }
 
   /**
    * Creates a map with sorted copies of its arguments, throwing {@link IllegalArgumentException}

@@ -48,6 +48,11 @@ public record DecoratingFactory(
   }
 
   @Override
+  public boolean holdsLongKeys() {
+    return factory.holdsLongKeys();
+  }
+
+  @Override
   public void checkSettings(Map<String, String> settings) {
     factory.checkSettings(settings);
   }

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.storage;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 
 /**
  * The size limits of an engine. A write that exceeds one fails with {@code TOO_LARGE} and changes
@@ -29,6 +30,11 @@ public record EngineLimits(int keyBytes, int valueBytes, long batchBytes) {
    * replica}.
    */
   public static final int GUARANTEED_TABLES = 4096;
+
+  /** Returns whether keys of 4 KiB fit. Otherwise, keyspaces cannot raise their key limit. */
+  public boolean holdsLongKeys() {
+    return keyBytes >= SizeLimits.MAX.keyBytes();
+  }
 
   /**
    * Checks the length of a key.

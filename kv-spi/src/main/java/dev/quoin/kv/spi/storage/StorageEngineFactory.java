@@ -44,6 +44,15 @@ public interface StorageEngineFactory {
   }
 
   /**
+   * Returns {@link EngineLimits#holdsLongKeys} of the engines that this factory opens. A cluster
+   * node must know it before it has a replica. By default false, which limits the keys of the whole
+   * cluster to 480 bytes.
+   */
+  default boolean holdsLongKeys() {
+    return false;
+  }
+
+  /**
    * Validates settings as {@link #open} would, without any I/O. By default, accepts everything.
    *
    * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} for an unknown setting or an invalid

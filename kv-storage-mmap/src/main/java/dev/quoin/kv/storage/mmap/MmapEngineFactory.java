@@ -62,6 +62,11 @@ public final class MmapEngineFactory implements StorageEngineFactory {
   }
 
   @Override
+  public boolean holdsLongKeys() {
+    return Limits.ALL.holdsLongKeys();
+  }
+
+  @Override
   public StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     MmapOptions options = base.forNode(directory, platform, listener, settings).build();

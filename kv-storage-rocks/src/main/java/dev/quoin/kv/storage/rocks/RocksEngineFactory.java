@@ -50,6 +50,11 @@ public final class RocksEngineFactory implements StorageEngineFactory {
   }
 
   @Override
+  public boolean holdsLongKeys() {
+    return RocksEngine.LIMITS.holdsLongKeys();
+  }
+
+  @Override
   public StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     RocksOptions options = base.forNode(directory, platform, listener, settings).build();

@@ -185,7 +185,9 @@ final class HttpDialect implements Dialect {
    * stay as raw bytes until the previous response has been written.
    */
   private static final class RequestParser extends HttpRequestDecoder {
-    static final int MAX_LINE_BYTES = 8 << 10;
+    /** Holds two range bounds of 4 KiB, with each byte percent-encoded. */
+    static final int MAX_LINE_BYTES = 32 << 10;
+
     static final int MAX_HEADER_BYTES = 16 << 10;
 
     /** A header can take three bytes of the input, and a hundred once it is decoded. */

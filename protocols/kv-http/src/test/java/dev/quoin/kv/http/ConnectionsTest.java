@@ -117,7 +117,8 @@ final class ConnectionsTest {
   @Test
   void oversizedUriHeadersAndBodyAreRejected() throws Exception {
     String long9 = "x".repeat(9 << 10);
-    assertThat(node.sendRaw("GET /" + long9 + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414 ");
+    assertThat(node.sendRaw("GET /" + long9.repeat(4) + " HTTP/1.1\r\n\r\n"))
+        .startsWith("HTTP/1.1 414 ");
     assertThat(
             node.sendRaw("GET " + TARGET_AND_HOST + "A: " + long9 + "\r\nB: " + long9 + "\r\n\r\n"))
         .startsWith("HTTP/1.1 431 ");

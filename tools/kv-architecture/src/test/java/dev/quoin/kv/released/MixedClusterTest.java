@@ -4,6 +4,8 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
@@ -16,6 +18,8 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
+import dev.quoin.kv.consensus.cluster.ComparisonProgress;
+import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.internal.watch.WatchToken;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -114,6 +118,73 @@ final class MixedClusterTest {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);
       }
+    }
+  }
+
+  @Test
+  void limitsCanBeRaisedOnlyOnceTheUpgradeIsFinished() throws Exception {
+    for (int node = 0; node < NODES; node++) {
+      startOld(node);
+    }
+    awaitLogins();
+    try (KvClient kv = connect()) {
+      await(kv, UpgradeStatus::canStop);
+      Path output = directory.resolve("load.log");
+      Process oldLoad =
+          release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
+      try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
+        awaitFirstWrites(kv.keyspace("default"));
+        kv.createKeyspace("paths", Route.whole());
+        for (int node = 0; node < NODES; node++) {
+          replaceNode(kv, load, node);
+          useLongBounds(kv, node);
+          assertThatThrownBy(() -> kv.raiseLimits("paths", 4096, 0))
+              .isInstanceOfSatisfying(
+                  KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+        }
+        await(kv, UpgradeStatus::canFinish);
+        kv.admin().finishUpgrade();
+        assertThat(kv.raiseLimits("paths", 4096, 0).keyBytes()).isEqualTo(4096);
+
+        Path log = directory.resolve("client.log");
+        Process client = release.run(LongKeysClient.class, log, endpoints());
+        assertThat(client.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(client.exitValue()).as(Files.readString(log)).isZero();
+        end(oldLoad);
+        assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
+      } finally {
+        oldLoad.destroyForcibly();
+      }
+      assertReplicasAgree(kv);
+    }
+  }
+
+  private void assertReplicasAgree(KvClient kv) throws InterruptedException {
+    kv.admin().compareReplicas("n0");
+    ComparisonProgress progress =
+        poll(
+            () -> current.get(0).cluster().comparison().orElseThrow(),
+            now -> now.verdicts().size() == now.shards());
+    assertThat(progress.verdicts().values())
+        .isNotEmpty()
+        .allMatch(it -> it.kind() == Verdict.Kind.EQUAL);
+  }
+
+  /** The older nodes must receive no bound that they cannot decode. */
+  private void useLongBounds(KvClient all, int node) {
+    String certs = ClusterAddress.parse(endpoints()).certs();
+    Bytes longest = utf8("x".repeat(480));
+    KeyRange range = KeyRange.of(utf8("w".repeat(600)), utf8("x".repeat(600)));
+    try (KvClient kv = new ClusterAddress("localhost:" + (port + node), certs).client().build();
+        Watch watch = kv.keyspace("paths").watch(range)) {
+      all.keyspace("paths").put(longest, utf8("1"));
+      assertThat(watch.next(Duration.ofSeconds(30)).orElseThrow().key()).isEqualTo(longest);
+      Keyspace paths = kv.keyspace("paths");
+      assertThat(paths.scan(Scan.range(range)).entries()).hasSize(1);
+      long inSnapshot = kv.read(Set.of("paths"), view -> view.count("paths", range));
+      long inTransaction = kv.transact(tx -> tx.stream("paths", Scan.range(range)).count());
+      assertThat(List.of(inSnapshot, inTransaction, paths.count(range), paths.deleteRange(range)))
+          .containsOnly(1L);
     }
   }
 

@@ -95,7 +95,7 @@ public final class Catalog {
           Refusal.NOT_BOOTSTRAPPED, "the cluster has not been bootstrapped yet");
     }
     if (command instanceof Elastic) {
-      Checks.elastic(draft);
+      Checks.level(Levels.ELASTIC_POOLS, draft);
     }
     return CommandKinds.execute(command, draft);
   }

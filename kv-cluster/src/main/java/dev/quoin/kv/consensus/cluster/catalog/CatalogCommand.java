@@ -142,6 +142,12 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /**
+   * Raises those limits of a keyspace that are lower. Needs {@link Levels#LONG_KEYS}. The result is
+   * the keyspace's number.
+   */
+  record RaiseLimits(String keyspace, int keyBytes, int valueBytes) implements CatalogCommand {}
+
   /** Starts moving a replica. The result is the group's number. */
   record StartMove(Move move) implements CatalogCommand {}
 

@@ -61,12 +61,12 @@ final class Checks {
     }
   }
 
-  static void elastic(CatalogDraft draft) {
-    if (draft.featureLevel < Levels.ELASTIC_POOLS) {
+  static void level(int needed, CatalogDraft draft) {
+    if (draft.featureLevel < needed) {
       throw new RefusedException(
           Refusal.FEATURE_LEVEL,
           "this change needs feature level %s, but the cluster has level %s; run \"kv upgrade finish\" once all nodes run this release"
-              .formatted(Levels.ELASTIC_POOLS, draft.featureLevel));
+              .formatted(needed, draft.featureLevel));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster.catalog;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.Bootstrap;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.CreateKeyspace;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.CreatePool;
@@ -8,6 +9,7 @@ import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.DropKeyspace;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.NewNode;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.RaiseFeatureLevel;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.RaiseLimits;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.SetCapacity;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.SetQuota;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState.Group;
@@ -17,7 +19,6 @@ import dev.quoin.kv.consensus.cluster.catalog.CatalogState.Pool;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState.Quota;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState.Traits;
 import dev.quoin.kv.consensus.cluster.placement.Placement;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Collection;
@@ -103,7 +104,7 @@ final class ClusterCommands {
         .shards()
         .forEach(replicas -> Checks.replicas("pool " + name, replicas, create.copies(), usable));
     if (create.copies() != Placement.COPIES) {
-      Checks.elastic(draft);
+      Checks.level(Levels.ELASTIC_POOLS, draft);
     }
     if (create.mode() == PoolMode.EVENTUAL && draft.featureLevel < Levels.EVENTUAL_POOLS) {
       throw new RefusedException(
@@ -127,13 +128,7 @@ final class ClusterCommands {
           "cannot create keyspace %s in pool %s; choose one of %s other than %s"
               .formatted(name, pool, draft.pools.keySet(), CatalogState.CATALOG_POOL));
     }
-    Checks.range(
-        "keyspace " + name + ", key limit", create.keyLimitBytes(), 1, CommandCodec.MAX_KEY_BYTES);
-    Checks.range(
-        "keyspace " + name + ", value limit",
-        create.valueLimitBytes(),
-        1,
-        CommandCodec.MAX_VALUE_BYTES);
+    checkLimits(create.route(0), draft);
     int limit = Math.min(MAX_KEYSPACES, create.maxKeyspaces());
     if (draft.keyspaces.size() >= limit) {
       throw new RefusedException(
@@ -144,6 +139,26 @@ final class ClusterCommands {
               + limit);
     }
     return draft.addKeyspace(create);
+  }
+
+  static long raiseLimits(RaiseLimits raise, CatalogDraft draft) {
+    Checks.level(Levels.LONG_KEYS, draft);
+    KeyspaceRoute raised =
+        existing(raise.keyspace(), draft).raisedTo(raise.keyBytes(), raise.valueBytes());
+    checkLimits(raised, draft);
+    draft.keyspaces.put(raised.name(), raised);
+    return raised.number();
+  }
+
+  private static void checkLimits(KeyspaceRoute keyspace, CatalogDraft draft) {
+    String what = "keyspace " + keyspace.name();
+    Checks.range(
+        what + ", key limit",
+        keyspace.keyLimitBytes(),
+        1,
+        Levels.keyLimit(SizeLimits.MAX, draft.featureLevel));
+    Checks.range(
+        what + ", value limit", keyspace.valueLimitBytes(), 1, SizeLimits.MAX.valueBytes());
   }
 
   /**

@@ -19,6 +19,7 @@ import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.FinishStep;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.NewNode;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.RaiseFeatureLevel;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.RaiseLimits;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.RecoverGroup;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.RecreateGroup;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.RegisterNode;
@@ -163,6 +164,17 @@ final class CommandKinds {
         (out, set) -> CatalogFields.capacity(set.capacity(), out.text(set.keyspace())),
         in -> new SetCapacity(text(in, "keyspace"), CatalogFields.capacity(in)),
         noResult(ClusterCommands::setCapacity));
+    row(
+        32,
+        RaiseLimits.class,
+        (out, raise) ->
+            out.text(raise.keyspace()).number(raise.keyBytes()).number(raise.valueBytes()),
+        in ->
+            new RaiseLimits(
+                text(in, "keyspace"),
+                in.number("key limit", 0, Integer.MAX_VALUE),
+                in.number("value limit", 0, Integer.MAX_VALUE)),
+        ClusterCommands::raiseLimits);
   }
 
   private static void addNodeCommands() {

@@ -52,6 +52,9 @@ final class CapacityKeeper {
   /** The number of victims that ends a round. Writers rarely add as many entries during one. */
   private static final int VICTIMS_PER_ROUND = 16_000;
 
+  /** The size of the victims' keys that ends a round, which holds them in memory. */
+  private static final int KEY_BYTES_PER_ROUND = 8 << 20;
+
   private final Remote remote;
   private final Clock clock;
   private final HostedGroups groups;
@@ -181,11 +184,17 @@ final class CapacityKeeper {
     private CompletableFuture<Boolean> run() {
       List<Evictor.Victim> victims = new ArrayList<>();
       int steps = 0;
+      long keyBytes = 0;
       do {
-        victims.addAll(machine.findVictims(evictor, keyspace, replica.replica().now()));
+        for (Evictor.Victim victim :
+            machine.findVictims(evictor, keyspace, replica.replica().now())) {
+          victims.add(victim);
+          keyBytes += victim.key().length();
+        }
       } while (evictor.isInPass()
           && ++steps < STEPS_PER_ROUND
-          && victims.size() < VICTIMS_PER_ROUND);
+          && victims.size() < VICTIMS_PER_ROUND
+          && keyBytes < KEY_BYTES_PER_ROUND);
       if (victims.isEmpty()) {
         return CompletableFuture.completedFuture(isCurrent());
       }

@@ -2,21 +2,25 @@ package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.shard.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.entry.TransformCheck;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Refuses an engine whose values are transformed, unless the operator accepts a plain log and the
- * secret is right.
+ * Refuses an engine that is too small for the cluster's keys, and one whose values are transformed,
+ * unless the operator accepts a plain log and the secret is right.
  *
  * <p>Replicas open only after the node has started. By then it could have joined a cluster, or
  * created a replica with a wrong secret, so it tries one engine first.
@@ -26,6 +30,24 @@ public final class EngineCheck {
   private static final String SCRATCH = "check";
 
   private EngineCheck() {}
+
+  /** Throws UNSUPPORTED if the node's engine cannot hold the keys that its settings allow. */
+  public static void checkKeyLimit(ClusterOptions options, ClusterParts parts) {
+    KeyspaceLimits.checkEngine(
+        parts.engine().name(),
+        parts.engine().holdsLongKeys(),
+        "key-limit",
+        options.first().limits().keyBytes());
+  }
+
+  /**
+   * Throws UNSUPPORTED if the node's engine cannot hold the keys of one of the cluster's keyspaces.
+   */
+  public static void checkKeyLimits(CatalogState state, StorageEngineFactory engine) {
+    if (!engine.holdsLongKeys()) {
+      KeyspaceLimits.checkEngine(engine.name(), false, state.keyspaces().values());
+    }
+  }
 
   /** Tries the engine of a stored replica, or else an empty one. Throws INVALID_ARGUMENT. */
   public static void beforeStart(ClusterParts parts, NodeDirectory directory) {

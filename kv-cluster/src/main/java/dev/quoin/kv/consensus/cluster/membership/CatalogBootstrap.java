@@ -7,10 +7,10 @@ import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.Bootstrap;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.CreateKeyspace;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.CreatePool;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.NewNode;
+import dev.quoin.kv.consensus.cluster.catalog.Levels;
 import dev.quoin.kv.consensus.cluster.placement.PlacedGroup;
 import dev.quoin.kv.consensus.cluster.placement.Placement;
 import dev.quoin.kv.consensus.cluster.placement.Topology;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -48,6 +48,7 @@ public final class CatalogBootstrap {
           nodes.add(new NewNode(name, disk, level, endpoints));
           ids.add(name + "#1");
         });
+    int lowestLevel = nodes.stream().mapToInt(NewNode::featureLevel).min().orElseThrow();
     InitialLayout first = options.first();
     List<PlacedGroup> groups = new ArrayList<>();
     for (long group = 1; group <= first.shards(); group++) {
@@ -66,8 +67,8 @@ public final class CatalogBootstrap {
                 InitialLayout.NAME,
                 InitialLayout.NAME,
                 RouteRule.tag(),
-                CommandCodec.MAX_KEY_BYTES,
-                first.valueLimitBytes()))
+                Levels.keyLimit(first.limits(), lowestLevel),
+                first.limits().valueBytes()))
         .encode();
   }
 }

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param founders the {@linkplain Founders#digest digest} of its list while it waits to found a
  *     cluster; otherwise 0, as it is if its release does not report one
  * @param consensus the name of its consensus
+ * @param holdsLongKeys whether its engine holds long keys; null until the cluster has the feature
+ *     level for them, because an older node would take the field for a group that is catching up
  */
 public record NodeHeartbeat(
     NodeIdentity identity,
@@ -49,7 +51,8 @@ public record NodeHeartbeat(
     Map<Long, ReplicaHealth> health,
     @Nullable Fullness fullness,
     long founders,
-    String consensus) {
+    String consensus,
+    @Nullable Boolean holdsLongKeys) {
   private static final int FORMAT = 1;
 
   // Older nodes reject extra fields, so these values are sent as entries of the catchingUp map,
@@ -61,6 +64,7 @@ public record NodeHeartbeat(
   /** The first of the {@link Fullness#numbers}; the others follow downwards. */
   private static final long FULLNESS = -4;
 
+  private static final long LONG_KEYS = -46;
   private static final long SKEW_MILLIS = -47;
 
   /**
@@ -122,6 +126,9 @@ public record NodeHeartbeat(
         fields.put(field, words.getLong());
       }
     }
+    if (holdsLongKeys != null) {
+      fields.put(LONG_KEYS, holdsLongKeys ? 1L : 0L);
+    }
     if (founders != 0) {
       fields.put(FOUNDERS, founders);
     }
@@ -163,6 +170,7 @@ public record NodeHeartbeat(
       byte[] word = ByteBuffer.allocate(8).putLong(catchingUp.remove(field)).array();
       consensus.append(new String(word, StandardCharsets.US_ASCII).trim());
     }
+    Long longKeys = catchingUp.remove(LONG_KEYS);
     Long founders = catchingUp.remove(FOUNDERS);
     Map<Long, ReplicaHealth> health = new TreeMap<>();
     for (long field : List.copyOf(catchingUp.keySet())) {
@@ -183,6 +191,7 @@ public record NodeHeartbeat(
         health,
         Fullness.of(numbers),
         founders == null ? 0 : founders,
-        consensus.isEmpty() ? ConsensusFactory.DEFAULT_NAME : consensus.toString());
+        consensus.isEmpty() ? ConsensusFactory.DEFAULT_NAME : consensus.toString(),
+        longKeys == null ? null : longKeys != 0);
   }
 }

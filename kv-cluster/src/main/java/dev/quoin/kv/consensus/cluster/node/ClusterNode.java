@@ -108,6 +108,7 @@ public final class ClusterNode implements Cluster {
     boolean complete = false;
     try {
       checkConsensus(parts.consensus(), options.node(), options.founders().keySet());
+      EngineCheck.checkKeyLimit(options, parts);
       NodeDirectory directory =
           NodeDirectory.open(
               platform.files(), options.directory(), options.node(), platform.random());
@@ -133,6 +134,7 @@ public final class ClusterNode implements Cluster {
           new NodeLifecycle.Context(
               directory,
               parts.consensus().name(),
+              parts.engine().holdsLongKeys(),
               channels,
               peerNodes,
               clock,
@@ -459,6 +461,13 @@ public final class ClusterNode implements Cluster {
     Map<String, Integer> levels = new TreeMap<>();
     health.running().forEach((node, heartbeat) -> levels.put(node, heartbeat.featureLevel()));
     return levels;
+  }
+
+  @Override
+  public @Nullable Boolean holdsLongKeys(CatalogState.Node node) {
+    NodeHeartbeat last =
+        node.name().equals(node()) ? heartbeat() : peerNodes.lastHeartbeats().get(node.name());
+    return last == null || last.identity().disk() != node.disk() ? null : last.holdsLongKeys();
   }
 
   @Override

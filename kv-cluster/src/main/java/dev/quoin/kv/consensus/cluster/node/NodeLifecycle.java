@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.controller.ClusterController;
+import dev.quoin.kv.consensus.cluster.hosting.EngineCheck;
 import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
 import dev.quoin.kv.consensus.cluster.hosting.PeriodicTask;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
@@ -58,6 +59,7 @@ final class NodeLifecycle implements AutoCloseable {
   record Context(
       NodeDirectory directory,
       String consensus,
+      boolean holdsLongKeys,
       ChannelRouter channels,
       PeerNodes peerNodes,
       ClusterClock clock,
@@ -114,6 +116,7 @@ final class NodeLifecycle implements AutoCloseable {
       return;
     }
     check.checkPeers(context.view().state());
+    EngineCheck.checkKeyLimits(context.view().state(), parts.engine());
     NodeIdentity identity = context.directory().identity();
     ClusterCalls current = calls;
     if (current == null) {

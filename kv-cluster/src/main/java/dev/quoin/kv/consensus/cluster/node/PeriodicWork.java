@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster.node;
 
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.catalog.Levels;
 import dev.quoin.kv.consensus.cluster.controller.LeadershipHandover;
 import dev.quoin.kv.consensus.cluster.hosting.PeriodicTask;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
@@ -125,7 +126,8 @@ final class PeriodicWork {
         replicaHealth(),
         local == null ? null : local.admission().own(),
         Founders.digest(identity, options.founders().keySet()),
-        context.consensus());
+        context.consensus(),
+        view.state().featureLevel() >= Levels.LONG_KEYS ? context.holdsLongKeys() : null);
   }
 
   /** Returns the replicas on this node that are not healthy, by group. */

@@ -22,9 +22,11 @@ import dev.quoin.kv.consensus.cluster.shard.state.LastWriteWinsStore;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.export.EngineImport;
 import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.export.VersionFloor;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
@@ -34,8 +36,10 @@ import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +87,9 @@ public final class ClusterImport {
           ErrorCode.INVALID_ARGUMENT,
           "nodes: " + names + " (expected: one or more distinct names)");
     }
+    StorageEngineFactory engine = storage.engine();
+    KeyspaceLimits.checkEngine(
+        engine.name(), engine.holdsLongKeys(), image.layout().routes().values());
     try (Closers opened = new Closers()) {
       new ClusterImport(image, storage).createNodes(names, parent, opened);
     }
@@ -108,7 +115,12 @@ public final class ClusterImport {
     openSeeds(state, opened);
     image.replay(this::add);
     seeds.forEach(this::finish);
-    nodes.values().forEach(node -> writeLog(node, state));
+    Collection<KeyspaceDefinition> definitions = image.layout().definitions().values();
+    for (Seed seed : seeds) {
+      definitions = seed.rows().fitted(definitions);
+    }
+    CatalogState restored = state.withKeyspaces(definitions, state.lastKeyspace());
+    nodes.values().forEach(node -> writeLog(node, restored));
     nodes.values().forEach(node -> node.save(node.identity().asFounder(founding)));
   }
 

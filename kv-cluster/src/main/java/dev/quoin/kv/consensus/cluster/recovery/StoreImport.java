@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.CreatePool;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogResult;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
+import dev.quoin.kv.consensus.cluster.hosting.EngineCheck;
 import dev.quoin.kv.consensus.cluster.membership.CatalogBootstrap;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
@@ -21,7 +22,6 @@ import dev.quoin.kv.consensus.cluster.shard.log.StoredGroup;
 import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.ReplicaSeed;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -66,6 +66,7 @@ public final class StoreImport {
               ? "directory " + store + " does not contain a store"
               : "directory " + store + " does not exist; check the path of the store");
     }
+    EngineCheck.checkKeyLimit(options, parts);
     try (NodeDirectory directory =
         NodeDirectory.open(
             parts.platform().files(),
@@ -155,8 +156,8 @@ public final class StoreImport {
                   last,
                   ClusterOptions.InitialLayout.NAME,
                   RouteRule.tag(),
-                  CommandCodec.MAX_KEY_BYTES,
-                  options.first().valueLimitBytes()),
+                  options.first().limits().keyBytes(),
+                  options.first().limits().valueBytes()),
               Capacity.UNLIMITED));
     }
     return state.withKeyspaces(keyspaces.values(), last);

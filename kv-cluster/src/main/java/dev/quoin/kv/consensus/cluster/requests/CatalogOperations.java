@@ -3,15 +3,16 @@ package dev.quoin.kv.consensus.cluster.requests;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.catalog.Levels;
 import dev.quoin.kv.consensus.cluster.placement.Placement;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Executes the requests that read or change the catalog: pools, keyspaces and nodes. */
 final class CatalogOperations {
@@ -33,12 +35,12 @@ final class CatalogOperations {
 
   private final Cluster cluster;
   private final SafetyChecks safety;
-  private final int valueLimitBytes;
+  private final SizeLimits settings;
 
-  CatalogOperations(Cluster cluster, SafetyChecks safety, int valueLimitBytes) {
+  CatalogOperations(Cluster cluster, SafetyChecks safety, SizeLimits settings) {
     this.safety = safety;
     this.cluster = cluster;
-    this.valueLimitBytes = valueLimitBytes;
+    this.settings = settings;
   }
 
   Answer map(RoutingContext routing, Request.GetShardMap get) {
@@ -116,21 +118,60 @@ final class CatalogOperations {
   }
 
   CompletableFuture<Answer> create(RoutingContext routing, Request.CreateKeyspace create) {
-    return change(routing, creation(create, CatalogCommand.CreateKeyspace.NO_LIMIT));
+    return creation(routing, create, CatalogCommand.CreateKeyspace.NO_LIMIT)
+        .thenCompose(command -> change(routing, command));
   }
 
   /** Creates a keyspace if fewer than {@code limit} exist. */
   CompletableFuture<Answer> create(
       RoutingContext routing, Request.CreateKeyspace create, int limit) {
-    return cluster
-        .change(creation(create, limit), routing.deadlineNanos())
+    return creation(routing, create, limit)
+        .thenCompose(command -> cluster.change(command, routing.deadlineNanos()))
         .thenApply(accepted -> Answer.DONE);
   }
 
-  private CatalogCommand creation(Request.CreateKeyspace create, int limit) {
+  private CompletableFuture<CatalogCommand> creation(
+      RoutingContext routing, Request.CreateKeyspace create, int limit) {
     String pool = create.pool().isEmpty() ? firstPool() : create.pool();
-    return new CatalogCommand.CreateKeyspace(
-        create.name(), pool, create.rule(), CommandCodec.MAX_KEY_BYTES, valueLimitBytes, limit);
+    int keyLimit = newKeyLimit();
+    CatalogCommand command =
+        new CatalogCommand.CreateKeyspace(
+            create.name(), pool, create.rule(), keyLimit, settings.valueBytes(), limit);
+    return safety.keyLimit(keyLimit, routing.deadlineNanos()).thenApply(safe -> command);
+  }
+
+  /** Returns the key limit of the keyspaces that this node creates. */
+  int newKeyLimit() {
+    return Levels.keyLimit(settings, cluster.catalog().featureLevel());
+  }
+
+  /**
+   * Raises the limits of a keyspace, after {@code create} if it is absent. Needs a current catalog.
+   */
+  CompletableFuture<Answer> raiseLimits(
+      RoutingContext routing,
+      Request.RaiseLimits raise,
+      Supplier<CompletableFuture<Boolean>> create) {
+    Arguments.checkLimits(raise);
+    ShardMap.KeyspaceRoute known = cluster.catalog().keyspaces().get(raise.name());
+    if (known != null && known.equals(known.raisedTo(raise.keyBytes(), raise.valueBytes()))) {
+      return CompletableFuture.completedFuture(Answer.of(new Response.Limited(known.limits())));
+    }
+    CatalogCommand command =
+        new CatalogCommand.RaiseLimits(raise.name(), raise.keyBytes(), raise.valueBytes());
+    return safety
+        .keyLimit(raise.keyBytes(), routing.deadlineNanos())
+        .thenCompose(safe -> known == null ? create.get() : CompletableFuture.completedFuture(true))
+        .thenCompose(exists -> change(routing, command))
+        .thenApply(done -> {
+          // This node may not have learned of the change by the deadline.
+          ShardMap.KeyspaceRoute raised =
+              cluster
+                  .shardMap()
+                  .keyspace(raise.name())
+                  .raisedTo(raise.keyBytes(), raise.valueBytes());
+          return Answer.of(new Response.Limited(raised.limits()));
+        });
   }
 
   /** Returns the name of the oldest pool. */

@@ -2,16 +2,17 @@ package dev.quoin.kv.consensus.cluster.requests;
 
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
+import dev.quoin.kv.consensus.cluster.catalog.Levels;
 import dev.quoin.kv.consensus.cluster.transaction.TransactionCoordinator;
 import dev.quoin.kv.consensus.cluster.transaction.TransactionPlan;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.RequestService.Caller;
 import dev.quoin.kv.core.RequestService.Pages;
 import dev.quoin.kv.core.operation.CompoundQuery;
-import dev.quoin.kv.core.operation.EmptyKeyspace;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
@@ -58,8 +59,8 @@ public final class ClusterRequests implements RequestService {
   private final ClusterSnapshots snapshots;
   private final BusyKeys busyKeys = new BusyKeys();
 
-  /** The value limit of new keyspaces, and the count at which writes stop creating them. */
-  public record NewKeyspaces(int valueLimitBytes, int maxCount) {}
+  /** The limits of new keyspaces, and the count at which writes stop creating them. */
+  public record NewKeyspaces(SizeLimits limits, int maxCount) {}
 
   /**
    * Creates the service for one node.
@@ -89,13 +90,13 @@ public final class ClusterRequests implements RequestService {
     this.atomicReads = new AtomicReads(shards, multiShard, this::commit);
     this.catalog =
         new CatalogOperations(
-            cluster, new SafetyChecks(cluster, clock, scheduler), keyspaces.valueLimitBytes());
+            cluster, new SafetyChecks(cluster, clock, scheduler), keyspaces.limits());
     this.sessions = new SessionRegistration(shards, scheduler);
     this.rangeDeletions = new RangeDeletions(shards, clock, scheduler);
     this.transactions = new TransactionCoordinator(cluster, clock);
     this.unknown = new UnknownKeyspaces(cluster, catalog, keyspaces.maxCount());
     this.writes = new KeyWrites(shards, unknown);
-    this.snapshots = new ClusterSnapshots(cluster, shards, clock, executor);
+    this.snapshots = new ClusterSnapshots(cluster, shards, unknown, clock, executor);
     this.watches = new ClusterWatches(shards, unknown, cluster, clock, scheduler);
   }
 
@@ -130,7 +131,8 @@ public final class ClusterRequests implements RequestService {
 
   /**
    * Starts a request, or a part of a {@link Request.Many}, if the cluster has its features. Only
-   * the current catalog can deny that, because a client remembers the answer.
+   * the current catalog can deny that, because a client remembers the answer. The same holds for
+   * sizes, since this node may have missed a raise of the limits.
    */
   private void start(RoutingContext routing, Request request, Receiver receiver) {
     RequestType type = RequestType.of(request);
@@ -143,15 +145,45 @@ public final class ClusterRequests implements RequestService {
             || type == RequestType.CREATE_KEYSPACE
             || type == RequestType.DROP_KEYSPACE;
     Feature missing = mayNeedFeature ? shards.missingFeature(request) : null;
-    if (missing == null) {
+    if (missing == null && !isOversized(routing, request)) {
       dispatch(routing, request, receiver);
     } else {
       receiver.after(
           cluster.catchUp(routing.deadlineNanos()),
           current -> {
             shards.checkFeatures(request);
-            dispatch(routing.withMap(shards.map()), request, receiver);
+            dispatchCurrent(routing.withMap(shards.map()), request, receiver);
           });
+    }
+  }
+
+  private boolean isOversized(RoutingContext routing, Request request) {
+    return RaisableLimits.areExceeded(routing.map(), request) || needsShortBounds(request);
+  }
+
+  private boolean needsShortBounds(Request request) {
+    return cluster.catalog().featureLevel() < Levels.LONG_KEYS && ShortBounds.wouldChange(request);
+  }
+
+  /** Continues a request once the catalog is current. */
+  private void dispatchCurrent(RoutingContext routing, Request request, Receiver receiver) {
+    if (!needsShortBounds(request)) {
+      dispatch(routing, request, receiver);
+    } else if (request instanceof Request.Watch) {
+      // A poll can outlast the upgrade, and must then not skip the changes of long keys.
+      receiver.after(
+          answerAcrossSplits(routing, ShortBounds.of(request))
+              .thenCompose(
+                  answer -> cluster.catchUp(routing.deadlineNanos()).thenApply(current -> answer)),
+          answer -> {
+            if (needsShortBounds(request)) {
+              receiver.answer(answer);
+            } else {
+              dispatch(routing.withMap(shards.map()), request, receiver);
+            }
+          });
+    } else {
+      dispatch(routing, ShortBounds.of(request), receiver);
     }
   }
 
@@ -228,11 +260,14 @@ public final class ClusterRequests implements RequestService {
   @Override
   public Pages scan(RequestContext context, Request.Scan scan) {
     RoutingContext routing = RoutingContext.of(context, shards.map());
-    return cutovers.isBehind(routing, scan)
+    return cutovers.isBehind(routing, scan) || needsShortBounds(scan)
         ? new DeferredScan(
             cluster.catchUp(routing.deadlineNanos()).thenApply(current -> true),
-            () -> pages(routing.withMap(shards.map()), scan),
-            EmptyKeyspace.respond(scan))
+            () ->
+                pages(
+                    routing.withMap(shards.map()),
+                    needsShortBounds(scan) ? ShortBounds.of(scan) : scan),
+            unknown.absent(scan).response())
         : pages(routing, scan);
   }
 
@@ -246,7 +281,7 @@ public final class ClusterRequests implements RequestService {
         ? new DeferredScan(
             unknown.find(routing, scan),
             () -> pages(routing.withMap(shards.map()), scan),
-            routing.envelope(Answer.ofAbsentKeyspace(scan)))
+            routing.envelope(unknown.absent(scan)))
         : new ReroutedScan(
             new MergedPages(shards, routing, scan, executor),
             failure -> drops.reroute(routing, failure).thenApply(now -> pages(now, scan)));
@@ -267,7 +302,7 @@ public final class ClusterRequests implements RequestService {
           .thenCompose(found ->
               found
                   ? answer(routing.withMap(shards.map()), request)
-                  : completed(Answer.ofAbsentKeyspace(request)));
+                  : completed(unknown.absent(request)));
     }
     return switch (request) {
       case Request.Revalidate revalidate -> watches.revalidate(routing, revalidate);
@@ -303,6 +338,14 @@ public final class ClusterRequests implements RequestService {
           cluster
               .catchUp(routing.deadlineNanos())
               .thenCompose(current -> setCapacity(routing, set));
+      case Request.RaiseLimits raise ->
+          cluster
+              .catchUp(routing.deadlineNanos())
+              .thenCompose(current -> {
+                shards.checkFeatures(raise);
+                return catalog.raiseLimits(
+                    routing, raise, () -> unknown.create(routing, raise.name()));
+              });
       case Request.OpenSnapshot open -> snapshots.open(routing, open);
       case Request.ReadSnapshot read -> snapshots.read(routing, read);
       case Request.CloseSnapshot close -> completed(snapshots.close(routing, close));

@@ -37,13 +37,16 @@ import java.util.concurrent.Executor;
 final class ClusterSnapshots {
   private final Cluster cluster;
   private final Shards shards;
+  private final UnknownKeyspaces unknown;
   private final MultiShardOperations multiShard;
   private final SnapshotCoordinator coordinator;
   private final Executor executor;
 
-  ClusterSnapshots(Cluster cluster, Shards shards, Clock clock, Executor executor) {
+  ClusterSnapshots(
+      Cluster cluster, Shards shards, UnknownKeyspaces unknown, Clock clock, Executor executor) {
     this.cluster = cluster;
     this.shards = shards;
+    this.unknown = unknown;
     this.multiShard = new MultiShardOperations(shards);
     this.coordinator = new SnapshotCoordinator(cluster, clock);
     this.executor = executor;
@@ -169,7 +172,7 @@ final class ClusterSnapshots {
     String name = String.valueOf(read.keyspace());
     KeyspaceRoute keyspace = token.find(name, routing.map().keyspaces().get(name));
     if (keyspace == null) {
-      return CompletableFuture.completedFuture(Answer.ofAbsentKeyspace(read));
+      return CompletableFuture.completedFuture(unknown.absent(read));
     } else if (taken.keyspace(name).number() != keyspace.number()) {
       // The read was authorized for the keyspace that has the name now.
       throw HeldSnapshot.outside();

@@ -50,7 +50,7 @@ record KeyWrites(Shards shards, UnknownKeyspaces unknown) {
             if (found) {
               start(routing.withMap(shards.map()), request, receiver);
             } else {
-              receiver.answer(Answer.ofAbsentKeyspace(request));
+              receiver.answer(unknown.absent(request));
             }
           });
     }

@@ -145,7 +145,7 @@ final class MergedPages implements RequestService.Pages {
     int wave =
         Math.max(
             MIN_WAVE_SHARDS,
-            (int) Share.PAGE_OF_SHARDS.of(shards.heap()) / Math.max(1, keyspace.valueLimitBytes()));
+            (int) Share.PAGE_OF_SHARDS.of(shards.heap()) / Shards.entryBytes(keyspace));
     int to = (int) Math.min(targets.size(), (long) from + wave);
     return shards
         .readAll(

@@ -4,15 +4,18 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses an operator's command that is not safe now, with CONDITION_FAILED. Each check waits
@@ -48,6 +51,45 @@ record SafetyChecks(Cluster cluster, Clock clock, Scheduler scheduler) {
         "the upgrade cannot be finished",
         "upgrade the remaining nodes first",
         deadlineNanos);
+  }
+
+  /**
+   * Refuses the cluster's first key limit above 480 bytes, unless the engine of every member holds
+   * long keys. From then on, a node with another engine stops before it joins.
+   */
+  CompletableFuture<Void> keyLimit(int bytes, long deadlineNanos) {
+    if (!KeyspaceLimits.allowsLongKeys(bytes)
+        || cluster.catalog().keyspaces().values().stream()
+            .anyMatch(each -> KeyspaceLimits.allowsLongKeys(each.keyLimitBytes()))) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return check(
+            () ->
+                members(null).stream()
+                    .map(name -> "node " + name + " has not reported its engine")
+                    .toList(),
+            "a key limit of %s bytes needs an engine that holds such keys on every node"
+                .formatted(bytes),
+            "start that node, or remove it",
+            deadlineNanos)
+        .thenRun(() -> {
+          List<String> small = members(false);
+          if (!small.isEmpty()) {
+            throw KvException.notApplied(
+                ErrorCode.UNSUPPORTED,
+                "the key limit cannot be %s bytes, because the engine of %s holds keys of at most 480 bytes; restart one such node at a time with an empty directory and the engine mmap or rocks"
+                    .formatted(bytes, String.join(", ", small)));
+          }
+        });
+  }
+
+  /** Returns the names of the members whose report on long keys is the given one. */
+  private List<String> members(@Nullable Boolean holdsLongKeys) {
+    return cluster.catalog().nodes().values().stream()
+        .filter(
+            node -> node.isMember() && Objects.equals(cluster.holdsLongKeys(node), holdsLongKeys))
+        .map(CatalogState.Node::name)
+        .toList();
   }
 
   private List<String> olderNodes() {

@@ -253,13 +253,18 @@ final class Shards {
     GatherLimit limit = gatherLimits.get(keyspace.name());
     if (limit == null) {
       gatherLimits.keySet().retainAll(cluster.catalog().keyspaces().keySet());
-      long firstBytes = (long) locations.size() * keyspace.valueLimitBytes();
+      long firstBytes = (long) locations.size() * entryBytes(keyspace);
       limit =
           gatherLimits.computeIfAbsent(
               keyspace.name(),
               name -> new GatherLimit(() -> Share.READ_VALUES.of(heap), gatheredBytes, firstBytes));
     }
     return limit.run(() -> gather(routing, locations, queries, consistency, maxBytes));
+  }
+
+  /** Returns the approximate size of the largest entry that a keyspace can have. */
+  static int entryBytes(KeyspaceRoute keyspace) {
+    return Math.max(keyspace.keyLimitBytes(), keyspace.valueLimitBytes());
   }
 
   /** Like {@link #readOne}, for a query that may collect more than a page. */

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster.requests;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
@@ -70,6 +71,11 @@ final class UnknownKeyspaces {
     String name = String.valueOf(request.keyspace());
     Arguments.checkKeyspace(name);
     return request.makesKeyspace() ? create(routing, name) : lookUp(routing, name);
+  }
+
+  /** Answers a request that has neither found nor created its keyspace. */
+  Answer absent(Request request) {
+    return Answer.ofAbsentKeyspace(request, catalog.newKeyLimit());
   }
 
   /** Creates a keyspace as its first write does, unless it exists. Fails with NOT_APPLIED. */

@@ -109,6 +109,8 @@ class CatalogCodecTest {
     golden.put("011a" + N, new CancelSplit("n"));
     golden.put("011b" + "05" + "02", new EndSplit(5, Split.Stage.RETIRING));
     golden.put("011c" + "05" + N + "01016d", new RecoverGroup(5, "n", List.of("m")));
+    golden.put("011f" + N + "07", new CatalogCommand.DropKeyspace("n", 7));
+    golden.put("0120" + N + "8020" + "00", new CatalogCommand.RaiseLimits("n", 4096, 0));
     golden.put("011d" + N + "07" + "ac02", new SetCapacity("n", new Capacity(7, 300)));
     golden.put("011e" + "05" + N + "01016d", new RecreateGroup(5, "n", List.of("m")));
     return golden;
@@ -131,7 +133,7 @@ class CatalogCodecTest {
             .map(hex -> HexFormat.fromHexDigits(hex, 2, 4))
             .collect(Collectors.toSet());
     assertThat(numbers)
-        .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 30).boxed().toList());
+        .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 32).boxed().toList());
   }
 
   @Test
@@ -214,8 +216,8 @@ class CatalogCodecTest {
   @CsvSource({
     "'', unexpected end of input",
     "0001, format: 0",
-    "0100, kind: 0 (expected: 1 to 31)",
-    "0120, kind: 32 (expected: 1 to 31)",
+    "0100, kind: 0 (expected: 1 to 32)",
+    "0121, kind: 33 (expected: 1 to 32)",
     "0103016e00, 1 unexpected trailing bytes",
     "0104016e02, force: 2 (expected: 0 to 1)",
     "01090500" + "00, a move adds and removes the same node \"\"",

@@ -38,7 +38,8 @@ class LeadershipHandoverTest {
             Map.of(),
             null,
             0,
-            ConsensusFactory.DEFAULT_NAME));
+            ConsensusFactory.DEFAULT_NAME,
+            null));
   }
 
   @Test

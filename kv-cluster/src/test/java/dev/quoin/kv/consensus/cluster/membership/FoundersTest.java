@@ -39,7 +39,8 @@ class FoundersTest {
         Map.of(),
         null,
         digest,
-        ConsensusFactory.DEFAULT_NAME);
+        ConsensusFactory.DEFAULT_NAME,
+        null);
   }
 
   @Test

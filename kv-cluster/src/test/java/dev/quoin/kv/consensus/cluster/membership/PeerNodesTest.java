@@ -75,7 +75,8 @@ class PeerNodesTest {
           Map.of(),
           null,
           -9,
-          ConsensusFactory.DEFAULT_NAME);
+          ConsensusFactory.DEFAULT_NAME,
+          null);
     }
 
     void stop() {

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
@@ -81,7 +82,7 @@ public final class TestCluster implements AutoCloseable {
 
   ClusterOptions options(String node, Map<String, Endpoint> listed) {
     return ClusterOptions.of(node, directory(node), listed, endpoint(node))
-        .first(new ClusterOptions.InitialLayout(shards, 1 << 20));
+        .first(new ClusterOptions.InitialLayout(shards, SizeLimits.DEFAULT));
   }
 
   public ClusterParts parts() {

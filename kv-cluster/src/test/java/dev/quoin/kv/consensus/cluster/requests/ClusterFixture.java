@@ -6,6 +6,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.RequestService.Caller;
 import dev.quoin.kv.core.RequestService.Pages;
 import dev.quoin.kv.spi.internal.HeapShare;
@@ -31,7 +32,7 @@ final class ClusterFixture implements AutoCloseable {
   final ClusterRequests requests =
       new ClusterRequests(
           cluster,
-          new ClusterRequests.NewKeyspaces(1 << 20, KEYSPACE_LIMIT),
+          new ClusterRequests.NewKeyspaces(SizeLimits.DEFAULT, KEYSPACE_LIMIT),
           () -> Map.of("node", "n1"),
           Platform.system().clock(),
           Platform.system().scheduler(),

@@ -16,6 +16,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
@@ -104,7 +105,7 @@ class ClusterRequestsTest {
     ClusterRequests unjoined =
         new ClusterRequests(
             new FakeCluster(),
-            new ClusterRequests.NewKeyspaces(1, 1),
+            new ClusterRequests.NewKeyspaces(SizeLimits.DEFAULT, 1),
             () -> Map.of(),
             Platform.system().clock(),
             Platform.system().scheduler(),

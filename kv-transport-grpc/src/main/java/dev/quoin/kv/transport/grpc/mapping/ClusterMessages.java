@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.grpc.mapping;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -22,6 +23,8 @@ import dev.quoin.kv.transport.grpc.v1.GetShardMapResponse;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse.Replica;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse.Role;
+import dev.quoin.kv.transport.grpc.v1.RaiseLimitsRequest;
+import dev.quoin.kv.transport.grpc.v1.RaiseLimitsResponse;
 import dev.quoin.kv.transport.grpc.v1.ShardMap;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -262,6 +265,34 @@ final class ClusterMessages {
 
   static Response definition(GetKeyspaceResponse response) {
     return new Response.Defined(Values.saturated(response.getNumber()), rule(response.getRoute()));
+  }
+
+  static RaiseLimitsRequest.Builder raiseLimits(Request.RaiseLimits request) {
+    return RaiseLimitsRequest.newBuilder()
+        .setName(request.name())
+        .setKeyBytes(request.keyBytes())
+        .setValueBytes(request.valueBytes());
+  }
+
+  static Request.RaiseLimits raiseLimits(RaiseLimitsRequest request) {
+    return new Request.RaiseLimits(
+        request.getName(),
+        Values.saturated(request.getKeyBytes()),
+        Values.saturated(request.getValueBytes()));
+  }
+
+  static RaiseLimitsResponse limits(Response response) {
+    SizeLimits limits = Responses.expect(Response.Limited.class, response).limits();
+    return RaiseLimitsResponse.newBuilder()
+        .setKeyBytes(limits.keyBytes())
+        .setValueBytes(limits.valueBytes())
+        .build();
+  }
+
+  static Response limits(RaiseLimitsResponse response) {
+    return new Response.Limited(
+        new SizeLimits(
+            Values.saturated(response.getKeyBytes()), Values.saturated(response.getValueBytes())));
   }
 
   static CreateKeyspaceRequest.Builder createKeyspace(Request.CreateKeyspace request) {

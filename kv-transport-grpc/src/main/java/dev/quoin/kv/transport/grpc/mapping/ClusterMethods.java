@@ -24,6 +24,8 @@ import dev.quoin.kv.transport.grpc.v1.GetShardMapRequest;
 import dev.quoin.kv.transport.grpc.v1.GetShardMapResponse;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasRequest;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse;
+import dev.quoin.kv.transport.grpc.v1.RaiseLimitsRequest;
+import dev.quoin.kv.transport.grpc.v1.RaiseLimitsResponse;
 import dev.quoin.kv.transport.grpc.v1.SetCapacityRequest;
 import dev.quoin.kv.transport.grpc.v1.SetCapacityResponse;
 import java.util.List;
@@ -168,7 +170,16 @@ final class ClusterMethods {
                       message.getName(), ClusterMessages.capacity(message.getCapacity())),
               SetCapacityRequest::getContext,
               response -> Responses.done(response, SetCapacityResponse.getDefaultInstance()),
-              message -> Response.Done.INSTANCE));
+              message -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.RaiseLimits.class,
+              RaiseLimitsRequest.getDefaultInstance(),
+              RaiseLimitsResponse.getDefaultInstance(),
+              encoder(ClusterMessages::raiseLimits, RaiseLimitsRequest.Builder::setContext),
+              ClusterMessages::raiseLimits,
+              RaiseLimitsRequest::getContext,
+              ClusterMessages::limits,
+              ClusterMessages::limits));
 
   private ClusterMethods() {}
 }

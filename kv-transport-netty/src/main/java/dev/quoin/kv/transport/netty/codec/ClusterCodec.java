@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.internal.wire.KindTable;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * 27 create pool       as 24, then replicas (varint)
  * 28 get capacity      name
  * 29 set capacity      name, entries, bytes (64-bit varints)
+ * 39 raise limits      name, key bytes, value bytes (varints)
  *
  * response             fields
  * 14 moved             group (64-bit varint), leader (optional text), epoch (64-bit varint)
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *                      catching up (0 or 1)
  * 21 exported          result (bytes)
  * 22 bounded           entries, bytes (64-bit varints)
+ * 29 limited           key bytes, value bytes (varints)
  * </pre>
  *
  * An optional text is the byte 0, or the byte 1 followed by the text.
@@ -124,6 +127,11 @@ final class ClusterCodec {
         Request.SetCapacity.class,
         (out, set) -> write(out.text(set.name()), set.capacity()),
         in -> new Request.SetCapacity(in.text(), capacity(in)));
+    kinds.add(
+        39,
+        Request.RaiseLimits.class,
+        (out, raise) -> out.text(raise.name()).varInt(raise.keyBytes()).varInt(raise.valueBytes()),
+        in -> new Request.RaiseLimits(in.text(), in.varInt(), in.varInt()));
   }
 
   static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
@@ -160,6 +168,12 @@ final class ClusterCodec {
         Response.Bounded.class,
         (out, bounded) -> write(out, bounded.capacity()),
         in -> new Response.Bounded(capacity(in)));
+    kinds.add(
+        29,
+        Response.Limited.class,
+        (out, limited) ->
+            out.varInt(limited.limits().keyBytes()).varInt(limited.limits().valueBytes()),
+        in -> new Response.Limited(new SizeLimits(in.varInt(), in.varInt())));
   }
 
   private static FrameWriter writePool(FrameWriter out, Request.CreatePool create) {

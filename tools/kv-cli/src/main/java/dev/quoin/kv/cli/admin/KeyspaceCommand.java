@@ -44,7 +44,8 @@ import picocli.CommandLine.Parameters;
       KeyspaceCommand.ListAll.class,
       KeyspaceCommand.Drop.class,
       KeyspaceCommand.Quota.class,
-      CapacityCommand.class
+      CapacityCommand.class,
+      LimitsCommand.class
     })
 public final class KeyspaceCommand {
   private static final Pattern SIZE =
@@ -244,19 +245,26 @@ public final class KeyspaceCommand {
     }
   }
 
+  /** Like {@link #size}, but throws a UsageException unless the size is positive. */
+  static long bytes(String name, String text) {
+    long bytes = size(text);
+    if (bytes < 1 || bytes >= Long.MAX_VALUE / 2) {
+      throw new UsageException(
+          name + ": " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
+    }
+    return bytes;
+  }
+
   /**
    * Parses a size as the configuration does: kB and MB are decimal, while K, Ki and KiB are binary.
+   * Returns 0 for other text.
    */
-  static long bytes(String name, String text) {
+  static long size(String text) {
     Matcher parts = SIZE.matcher(text.toLowerCase(Locale.ROOT));
     double bytes = parts.matches() ? Double.parseDouble(parts.group(1)) : 0;
     if (bytes > 0 && parts.group(2) != null) {
       boolean isDecimal = parts.group(3).isEmpty() && !parts.group(4).isEmpty();
       bytes *= Math.pow(isDecimal ? 1000 : 1024, "kmgt".indexOf(parts.group(2)) + 1);
-    }
-    if (bytes < 1 || bytes >= Long.MAX_VALUE / 2.0) {
-      throw new UsageException(
-          name + ": " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
     }
     return (long) bytes;
   }

@@ -264,10 +264,10 @@ public final class RestoreCommand extends AdminCommand {
     store.deferSyncs();
     boolean isNewStore = store.isMissing();
     try (OpenStore opened = store.open(terminal(), false, timeout)) {
-      Predicate<Bytes> keys = key -> true;
-      if (shard != null && opened.kv() instanceof KvClient client) {
-        keys = keysOf(shard, client.admin().map(), source);
-      }
+      Predicate<Bytes> keys =
+          shard != null && opened.kv() instanceof KvClient client
+              ? keysOf(shard, client.admin().map(), source)
+              : key -> true;
       RestoredKeyspace target = new RestoredKeyspace(opened, name, original, terminal().err());
       // A keyspace that has entries is refused below, so a question would only mislead.
       boolean asks =
@@ -299,6 +299,7 @@ public final class RestoreCommand extends AdminCommand {
             NOTHING_RESTORED);
       }
       target.create(rule);
+      target.checkFits(() -> restore.largest(source, keys));
       try {
         restore.into(opened.kv().keyspace(name), source, keys);
       } catch (KvException e) {

@@ -6,6 +6,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.cli.command.Definitions;
 import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.KeyspaceSize;
@@ -19,6 +20,7 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.PrintStream;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,7 @@ final class RestoredKeyspace {
   private final String name;
   private final KeyspaceDefinition original;
   private final PrintStream err;
+  private boolean isNew;
 
   RestoredKeyspace(OpenStore store, String name, KeyspaceDefinition original, PrintStream err) {
     this.store = store;
@@ -80,6 +83,58 @@ final class RestoredKeyspace {
           chosen,
           original.route().valueLimitBytes());
     }
+    isNew = true;
+    // Separately, because an engine that lacks long keys still takes the larger values.
+    raiseIfSupported(0, original.route().valueLimitBytes());
+    raiseIfSupported(original.route().keyLimitBytes(), 0);
+  }
+
+  /** Returns the limits afterwards, or null if this user or store cannot raise them. */
+  private @Nullable SizeLimits raiseIfSupported(int keyBytes, int valueBytes) {
+    try {
+      return kv.raiseLimits(name, keyBytes, valueBytes);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.FORBIDDEN) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /**
+   * Returns the keyspace's limits, or null if a standalone node does not report them to this user.
+   */
+  private @Nullable SizeLimits limits() {
+    SizeLimits listed = new Definitions(store).limits(name);
+    return listed != null ? listed : raiseIfSupported(0, 0);
+  }
+
+  /**
+   * Throws TOO_LARGE if an entry of the backup exceeds the keyspace's limits, and then drops a
+   * keyspace that {@link #create} has made.
+   *
+   * @param largest reads the backup for the sizes of its largest key and value
+   */
+  void checkFits(Supplier<SizeLimits> largest) {
+    SizeLimits own = limits();
+    if (own == null || fit(original.route().limits(), own)) {
+      return;
+    }
+    SizeLimits needed = largest.get();
+    if (!fit(needed, own)) {
+      if (isNew) {
+        kv.dropKeyspace(name);
+      }
+      throw KvException.notApplied(
+          ErrorCode.TOO_LARGE,
+          "the backup has keys of up to %s bytes and values of up to %s, but keyspace %s allows %s and %s; raise its limits with 'kv keyspace limits', which for long keys needs the engine mmap or rocks"
+              .formatted(
+                  needed.keyBytes(), needed.valueBytes(), name, own.keyBytes(), own.valueBytes()));
+    }
+  }
+
+  private static boolean fit(SizeLimits sizes, SizeLimits limits) {
+    return sizes.keyBytes() <= limits.keyBytes() && sizes.valueBytes() <= limits.valueBytes();
   }
 
   /**
@@ -147,19 +202,19 @@ final class RestoredKeyspace {
   }
 
   /**
-   * Warns if the pool or value limit differs from the backup's, or the route does although no rule
-   * was chosen.
+   * Warns if the pool or a limit differs from the backup's, or the route does although no rule was
+   * chosen.
    */
   void warnAboutDifferences(@Nullable RouteRule chosen) {
     attempt(
         "check the definition",
         () -> {
-          Definitions definitions = new Definitions(store);
-          definitions
-              .valueLimitBytes(name)
-              .ifPresent(
-                  limit -> compare("value limit", limit, original.route().valueLimitBytes()));
-          Definitions.Visible own = definitions.of(name);
+          SizeLimits limits = limits();
+          if (limits != null) {
+            compare("key limit", limits.keyBytes(), original.route().keyLimitBytes());
+            compare("value limit", limits.valueBytes(), original.route().valueLimitBytes());
+          }
+          Definitions.Visible own = new Definitions(store).of(name);
           if (!original.route().pool().isEmpty()) {
             compare(
                 "pool", Objects.requireNonNullElse(own.pool(), "none"), original.route().pool());

@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.command;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreKeyspaces;
@@ -14,7 +15,6 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +60,10 @@ public final class Definitions {
     }
   }
 
-  /** Returns a keyspace's value limit, which a standalone node does not report. */
-  public Optional<Integer> valueLimitBytes(String keyspace) {
-    return Optional.ofNullable(routes.get(keyspace)).map(KeyspaceRoute::valueLimitBytes);
+  /** Returns a keyspace's limits, or null on a standalone node, which does not list them. */
+  public @Nullable SizeLimits limits(String keyspace) {
+    KeyspaceRoute route = routes.get(keyspace);
+    return route == null ? null : route.limits();
   }
 
   public Visible of(String keyspace) {

@@ -7,13 +7,13 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.placement.PlacedGroup;
 import dev.quoin.kv.consensus.cluster.placement.Placement;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.simulation.check.Replicas;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -93,7 +93,7 @@ public final class EventualPool implements Workload {
     for (String name : List.of(STRONG, FAST)) {
       change(
           new CatalogCommand.CreateKeyspace(
-              name, POOL, RouteRule.whole(), CommandCodec.MAX_KEY_BYTES, 1 << 20));
+              name, POOL, RouteRule.whole(), SizeLimits.MAX.keyBytes(), 1 << 20));
     }
     this.sole = new SoleWriter(cluster, FAST);
   }

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the same random programs on every kind of store, and compares each with the model. */
 class ApiSearchTest {
-  private static final Set<Capability> ALL = EnumSet.allOf(Capability.class);
+  private static final Set<Capability> ALL = EnumSet.complementOf(EnumSet.of(Capability.LONG_KEYS));
+  private static final Set<Capability> WITH_LONG_KEYS = EnumSet.allOf(Capability.class);
 
   private static long seed;
 
@@ -80,6 +81,16 @@ class ApiSearchTest {
   void manyProgramsMatchTheModel(long programSeed) {
     for (Subject subject : Subject.values()) {
       assertThatCode(() -> new ApiSearch(ALL, each -> open(subject, each)).run(programSeed, 1))
+          .as("%s", subject)
+          .doesNotThrowAnyException();
+    }
+  }
+
+  @SeedSearch(seeds = 20)
+  void programsWithLongKeysMatchTheModel(long programSeed) {
+    for (Subject subject : EnumSet.complementOf(EnumSet.of(Subject.LMDB))) {
+      assertThatCode(
+              () -> new ApiSearch(WITH_LONG_KEYS, each -> open(subject, each)).run(programSeed, 1))
           .as("%s", subject)
           .doesNotThrowAnyException();
     }

@@ -13,6 +13,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Route;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.Usage;
 import java.time.Instant;
@@ -46,6 +47,28 @@ abstract class KeyspaceSuite extends KvSuite {
     refused(ErrorCode.INVALID_ARGUMENT, () -> kv.createKeyspace("other", Route.prefix(0)));
     refused(ErrorCode.INVALID_ARGUMENT, () -> kv.createKeyspace("no/name", Route.single()));
     assertThat(kv.keyspaces()).contains("day").doesNotContain("other");
+  }
+
+  @Test
+  void raisedLimitsLastAndAreNeverLowered() {
+    Bytes longKey = Bytes.copyOf(new byte[2_000]);
+    Bytes largeValue = Bytes.copyOf(new byte[2 << 20]);
+    users.put(key(1), key(1));
+    assertThat(refused(ErrorCode.TOO_LARGE, () -> users.put(longKey, key(1))).getMessage())
+        .contains("480");
+
+    assumeSupported(() -> kv.raiseLimits("users", 2_000, 0));
+    users.put(longKey, key(2));
+    refused(ErrorCode.TOO_LARGE, () -> users.put(longKey, largeValue));
+    refused(ErrorCode.TOO_LARGE, () -> users.get(longKey.concat(key(1))));
+    assertThat(kv.raiseLimits("users", 500, 2 << 20)).isEqualTo(new SizeLimits(2_000, 2 << 20));
+
+    kv = subject.reopened(kv);
+    kv.keyspace("users").put(longKey, largeValue);
+    assertThat(kv.keyspace("users").get(key(1))).isPresent();
+    refused(ErrorCode.TOO_LARGE, () -> kv.keyspace("other").put(longKey, key(1)));
+    refused(ErrorCode.INVALID_ARGUMENT, () -> kv.raiseLimits("users", 4_097, 0));
+    refused(ErrorCode.INVALID_ARGUMENT, () -> kv.raiseLimits("users", 0, -1));
   }
 
   @Test

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Nested;
  * }
  * }</pre>
  *
- * <p>The store must create a keyspace on the first write to it, limit keys to 480 bytes and values
- * to 1 MiB, and keep all keys of a keyspace on one route. Randomized tests print their seed; {@code
- * -Dquoin.tck.seed=…} repeats a run.
+ * <p>The store must create a keyspace on the first write to it, limit its keys to 480 bytes and its
+ * values to 1 MiB until {@link Kv#raiseLimits} is called, and keep all keys of a keyspace on one
+ * route. Randomized tests print their seed; {@code -Dquoin.tck.seed=…} repeats a run.
  */
 public abstract class KvTck {
   /** Constructor for subclasses. */

@@ -10,6 +10,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -19,6 +20,7 @@ import dev.quoin.kv.tck.search.Capability;
 import dev.quoin.kv.tck.search.Stack;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Compares a store with a model under random programs, which use every feature that it has. */
 abstract class ModelSuite extends KvSuite {
   private static final int PROGRAMS = 10;
+  private static final int PROGRAMS_WITH_LONG_KEYS = 3;
 
   ModelSuite(KvTck subject) {
     super(subject);
@@ -38,6 +41,15 @@ abstract class ModelSuite extends KvSuite {
     Set<Capability> capabilities = capabilities();
     new ApiSearch(capabilities, seed -> new KitStack(capabilities))
         .run(Seeds.next("model"), Seeds.rounds(PROGRAMS));
+  }
+
+  @Test
+  void programsWithLongKeysMatchTheModel() {
+    assumeSupported(() -> kv.raiseLimits(users.name(), SizeLimits.MAX.keyBytes(), 0));
+    Set<Capability> capabilities = EnumSet.of(Capability.LONG_KEYS);
+    capabilities.addAll(capabilities());
+    new ApiSearch(capabilities, seed -> new KitStack(capabilities))
+        .run(Seeds.next("long keys"), Seeds.rounds(PROGRAMS_WITH_LONG_KEYS));
   }
 
   private Set<Capability> capabilities() {

@@ -27,6 +27,11 @@ public abstract class WindowsRulesFactory implements StorageEngineFactory {
   }
 
   @Override
+  public boolean holdsLongKeys() {
+    return factory.holdsLongKeys();
+  }
+
+  @Override
   public void checkSettings(Map<String, String> settings) {
     factory.checkSettings(settings);
   }

@@ -20,6 +20,11 @@ public final class ReferenceEngineFactory implements StorageEngineFactory {
   }
 
   @Override
+  public boolean holdsLongKeys() {
+    return true;
+  }
+
+  @Override
   public StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     if (!settings.isEmpty()) {

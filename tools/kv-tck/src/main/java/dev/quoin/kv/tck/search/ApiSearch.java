@@ -43,13 +43,22 @@ public final class ApiSearch {
    * any random choices of its own.
    */
   public ApiSearch(Set<Capability> capabilities, LongFunction<Stack> stacks) {
-    this(generatorOf(Set.copyOf(capabilities)), stacks);
+    this(
+        generatorOf(Set.copyOf(capabilities)),
+        capabilities.contains(Capability.LONG_KEYS)
+            ? seed -> withLongKeys(stacks.apply(seed))
+            : stacks);
   }
 
   /** Creates a search of the programs that {@code generator} makes from seeds. */
   public ApiSearch(LongFunction<List<Step>> generator, LongFunction<Stack> stacks) {
     this.generator = generator;
     this.stacks = stacks;
+  }
+
+  private static Stack withLongKeys(Stack stack) {
+    Stack.KEYSPACES.forEach(name -> stack.kv().raiseLimits(name, ModelDraft.MAX_KEY_BYTES, 0));
+    return stack;
   }
 
   private static LongFunction<List<Step>> generatorOf(Set<Capability> capabilities) {

@@ -15,5 +15,7 @@ public enum Capability {
   /** The stack advances its clock, and really stops the store to reopen or restore it. */
   CONTROL,
   /** {@code Kv.read}. */
-  SNAPSHOTS
+  SNAPSHOTS,
+  /** Keys of up to 4 KiB with long common prefixes. The search raises the limits first. */
+  LONG_KEYS
 }

@@ -6,6 +6,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Version;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,12 +84,21 @@ public final class Inputs {
 
   private Bytes newKey() {
     Bytes tag = Bytes.utf8(pick(TAGS));
+    int limit = SizeLimits.DEFAULT.keyBytes();
+    if (has(Capability.LONG_KEYS)) {
+      limit = ModelDraft.MAX_KEY_BYTES;
+      tag = padded(tag, pick(List.of(tag.length(), 467, 479, 600, limit - 2)));
+    }
     return switch (below(10)) {
       case 0 -> pick(List.of(ZERO, ONES, ONES.concat(ONES)));
-      case 1 -> tag.concat(Bytes.utf8("x".repeat(ModelDraft.MAX_KEY_BYTES - tag.length())));
+      case 1 -> padded(tag, limit);
       case 2, 3, 4 -> tag.concat(pick(List.of(Bytes.EMPTY, ZERO, ONES)));
       default -> tag.concat(Bytes.utf8(Integer.toString(below(20))));
     };
+  }
+
+  private static Bytes padded(Bytes prefix, int length) {
+    return prefix.concat(Bytes.utf8("x".repeat(length - prefix.length())));
   }
 
   public String keyspace() {

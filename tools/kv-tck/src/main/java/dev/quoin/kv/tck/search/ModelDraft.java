@@ -8,6 +8,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.tck.search.Stored.End;
 import java.math.BigInteger;
@@ -28,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * store must reject throws the {@link KvException} to expect.
  */
 public final class ModelDraft {
-  static final int MAX_KEY_BYTES = 480;
+  /** No program has a key between its keyspace's limit and this one. */
+  static final int MAX_KEY_BYTES = SizeLimits.MAX.keyBytes();
+
   private static final Version UNCOMMITTED = new Version(0, 0);
 
   final long commit;

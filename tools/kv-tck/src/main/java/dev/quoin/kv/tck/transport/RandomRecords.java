@@ -101,6 +101,7 @@ final class RandomRecords {
         new Request.CreatePool(text(), one(MODES), random.nextInt(5_000), text()),
         new Request.DropKeyspace(text(), random.nextInt(3)),
         new Request.GetKeyspace(text()),
+        new Request.RaiseLimits(text(), random.nextInt(5_000), random.nextInt(1 << 24)),
         new Request.ChangeNode(text(), one(CHANGES), random.nextBoolean()),
         new Request.FinishUpgrade());
   }
@@ -276,7 +277,7 @@ final class RandomRecords {
         switch (random.nextInt(6)) {
           case 0 -> 0;
           case 1 -> 1;
-          case 2 -> 480;
+          case 2 -> random.nextBoolean() ? 480 : 4096;
           default -> random.nextInt(3_000);
         };
     byte[] array = new byte[length + 20];

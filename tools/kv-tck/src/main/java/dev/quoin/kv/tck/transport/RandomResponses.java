@@ -5,6 +5,7 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -88,6 +89,7 @@ final class RandomResponses {
       case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT, LOAD, REVALIDATE ->
           throw new IllegalArgumentException("the kit does not send " + request);
       case GET_CAPACITY -> new Response.Bounded(Capacity.ofEntries(1 + chance(9)));
+      case RAISE_LIMITS -> new Response.Limited(coin() ? SizeLimits.DEFAULT : SizeLimits.MAX);
       case PING,
           OPEN_SESSION,
           CREATE_POOL,

@@ -10,7 +10,6 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.ExpirySweep;
@@ -252,7 +251,9 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
           continue; // Without its record, a lease counts as ended at any time.
         }
         bytes +=
-            record.length() + place.key().length() + (isEndedLease ? LeaseIndex.maxReapBytes() : 0);
+            record.length()
+                + WriteView.countedBytes(place.key())
+                + (isEndedLease ? LeaseIndex.maxReapBytes() : 0);
         more =
             records.size() == ExpirySweep.RECORDS_PER_COMMAND
                 || !hasRoom(2 * records.size() + 2, bytes);
@@ -285,7 +286,8 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
     int count = 0;
     boolean more = false;
     for (Evictor.Victim victim : evict.victims()) {
-      if (!hasRoom(1, victim.key().length()) || prepared.isLocked(evict.keyspace(), victim.key())) {
+      if (!hasRoom(1, WriteView.countedBytes(victim.key()))
+          || prepared.isLocked(evict.keyspace(), victim.key())) {
         more = true;
       } else if (victim.removeFrom(this, evict.keyspace())) {
         count++;
@@ -331,7 +333,7 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
     long tracked =
         changedKeys == null
             ? 0
-            : Math.min(keysAndValues, (long) count * CommandCodec.MAX_KEY_BYTES);
+            : Math.min(keysAndValues, (long) count * EngineLimits.GUARANTEED_KEY_BYTES);
     return entryBytes + keysAndValues + tracked + (long) count * CHANGE_BYTES
         <= MAX_LOG_ENTRY_BYTES;
   }

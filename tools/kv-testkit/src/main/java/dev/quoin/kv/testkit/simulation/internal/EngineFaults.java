@@ -65,6 +65,11 @@ public final class EngineFaults implements StorageEngineFactory {
   }
 
   @Override
+  public boolean holdsLongKeys() {
+    return factory.holdsLongKeys();
+  }
+
+  @Override
   public void checkSettings(Map<String, String> settings) {
     factory.checkSettings(settings);
   }

@@ -11,6 +11,7 @@ import dev.quoin.kv.OpenReadView;
 import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Route;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -200,6 +201,12 @@ public final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
             cluster.await(((RemoteKeyspace) client.keyspace(DEFAULT_KEYSPACE)).send(request, time)),
         platform.clock(),
         TIMEOUT);
+  }
+
+  @Override
+  public SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
+    Request raise = new Request.RaiseLimits(keyspace, keyBytes, valueBytes);
+    return ((Response.Limited) execute(raise)).limits();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.quoin.kv.testkit.simulation.internal;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
@@ -64,7 +65,6 @@ public final class SimulatedNode {
   private static final long DEFAULT_MEMORY_BYTES = 1L << 30;
 
   private static final int KEYSPACE_LIMIT = 100;
-  private static final int VALUE_LIMIT_BYTES = 1 << 20;
 
   private static final int MAX_REQUESTS = 10_000;
   private static final long MAX_REQUEST_BYTES = 64 << 20;
@@ -270,7 +270,8 @@ public final class SimulatedNode {
             Path.of("/" + name),
             Durability.SYNC,
             true,
-            VALUE_LIMIT_BYTES,
+            SizeLimits.DEFAULT.keyBytes(),
+            SizeLimits.DEFAULT.valueBytes(),
             KEYSPACE_LIMIT,
             options.settings());
     ListenerConfig listener =
