@@ -9,27 +9,28 @@ module dev.quoin.kv.cluster {
   requires static com.google.errorprone.annotations;
 
   exports dev.quoin.kv.consensus.cluster;
-  exports dev.quoin.kv.consensus.cluster.catalog to
+  exports dev.quoin.kv.cluster;
+  exports dev.quoin.kv.cluster.catalog to
       dev.quoin.kv.member,
       dev.quoin.kv.server,
       dev.quoin.kv.testkit;
-  exports dev.quoin.kv.consensus.cluster.node to
+  exports dev.quoin.kv.cluster.node to
       dev.quoin.kv.server;
-  exports dev.quoin.kv.consensus.cluster.recovery to
+  exports dev.quoin.kv.cluster.recovery to
       dev.quoin.kv.server,
       dev.quoin.kv.testkit;
-  exports dev.quoin.kv.consensus.cluster.requests to
+  exports dev.quoin.kv.cluster.requests to
       dev.quoin.kv.server;
-  exports dev.quoin.kv.consensus.cluster.shard.peer to
+  exports dev.quoin.kv.cluster.shard.peer to
       dev.quoin.kv.testkit;
-  exports dev.quoin.kv.consensus.cluster.placement to
+  exports dev.quoin.kv.cluster.placement to
       dev.quoin.kv.server,
       dev.quoin.kv.testkit;
-  exports dev.quoin.kv.consensus.cluster.shard.replica to
+  exports dev.quoin.kv.cluster.shard.replica to
       dev.quoin.kv.testkit;
-  exports dev.quoin.kv.consensus.cluster.shard.state to
+  exports dev.quoin.kv.cluster.shard.state to
       dev.quoin.kv.testkit;
-  exports dev.quoin.kv.consensus.cluster.shard.space to
+  exports dev.quoin.kv.cluster.shard.space to
       dev.quoin.kv.server,
       dev.quoin.kv.testkit;
 }

@@ -2,8 +2,8 @@ package dev.quoin.kv.member;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.server.Node;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package dev.quoin.kv.member;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.Failure;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.internal.status.HeapExhaustion;
 import dev.quoin.kv.internal.status.ReplicaHealth;

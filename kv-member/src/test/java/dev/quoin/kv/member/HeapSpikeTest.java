@@ -7,7 +7,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.tck.Awaits;

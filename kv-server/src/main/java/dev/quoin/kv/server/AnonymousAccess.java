@@ -2,7 +2,7 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.access.ForwardingResponder;
 import dev.quoin.kv.server.config.NodeConfig;

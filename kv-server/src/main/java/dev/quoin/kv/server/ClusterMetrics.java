@@ -1,9 +1,9 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.ClusterHealth;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.ClusterHealth;
+import dev.quoin.kv.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
-import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.internal.status.LatencyBuckets;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.internal.status.ResourceUse;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.Redundancy;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.Redundancy;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Clock;

@@ -1,11 +1,11 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.ComparisonProgress;
-import dev.quoin.kv.consensus.cluster.Verdict;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.placement.Move;
-import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.ComparisonProgress;
+import dev.quoin.kv.cluster.Verdict;
+import dev.quoin.kv.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.placement.Move;
+import dev.quoin.kv.cluster.recovery.RouteChanges;
 import dev.quoin.kv.internal.status.ComparisonFacts;
 import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.ReplicaHealth;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.catalog.Split;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.catalog.Split;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.Units;
 import dev.quoin.kv.spi.runtime.Clock;

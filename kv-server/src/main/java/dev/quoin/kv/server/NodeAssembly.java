@@ -1,10 +1,10 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.cluster.ClusterParts;
-import dev.quoin.kv.consensus.cluster.LayoutOptions;
-import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.ClusterOptions;
+import dev.quoin.kv.cluster.ClusterParts;
+import dev.quoin.kv.cluster.LayoutOptions;
+import dev.quoin.kv.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.NodeLink;
 import dev.quoin.kv.server.access.AccessControl;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;

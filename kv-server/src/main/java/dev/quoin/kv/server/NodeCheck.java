@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.node.ClusterNode;
+import dev.quoin.kv.cluster.node.ClusterNode;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;

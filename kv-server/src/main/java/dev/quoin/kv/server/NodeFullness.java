@@ -1,7 +1,7 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.shard.space.Fullness;
 import dev.quoin.kv.internal.status.ResourceUse;
 import java.util.LinkedHashMap;
 import java.util.Map;

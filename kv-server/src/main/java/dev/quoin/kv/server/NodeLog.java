@@ -1,6 +1,6 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.internal.HeapShare;

@@ -2,7 +2,7 @@ package dev.quoin.kv.server;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.core.StorageMetrics;
 import dev.quoin.kv.server.backup.NodeBackups;

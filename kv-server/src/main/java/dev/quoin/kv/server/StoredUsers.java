@@ -1,6 +1,6 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.cluster.node.ClusterNode;
+import dev.quoin.kv.cluster.node.ClusterNode;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.spi.runtime.FileStore;

@@ -2,8 +2,8 @@ package dev.quoin.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.EventualPoolStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -5,7 +5,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.LayoutOptions;
+import dev.quoin.kv.cluster.LayoutOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.consensus.ConsensusGroup;
 import dev.quoin.kv.spi.consensus.Membership;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.consensus.Progress;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
@@ -26,7 +27,8 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Translates between {@link ConsensusGroup} and the ids, reports and errors of a Raft node. */
-final class MicroRaftGroup implements ConsensusGroup {
+@Internal
+public final class MicroRaftGroup implements ConsensusGroup {
   /** MicroRaft's immutable list of members, and its translation. */
   private record Members(RaftGroupMembers raft, Membership membership) {
     Members(RaftGroupMembers raft) {
@@ -46,7 +48,7 @@ final class MicroRaftGroup implements ConsensusGroup {
   private int notifiedTerm;
 
   /** {@code factory} creates the Raft node with the listener that it is given. */
-  MicroRaftGroup(
+  public MicroRaftGroup(
       Function<RaftNodeReportListener, RaftGroup> factory,
       MessageRouter router,
       ObjIntConsumer<@Nullable NodeId> leaderChanged) {
@@ -57,7 +59,7 @@ final class MicroRaftGroup implements ConsensusGroup {
     this.members = new Members(node.getEffectiveMembers());
   }
 
-  RaftGroup raft() {
+  public RaftGroup raft() {
     return group;
   }
 

@@ -2,8 +2,8 @@ package dev.quoin.kv.server.backup;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.recovery.ClusterImport;
-import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.cluster.recovery.ClusterImport;
+import dev.quoin.kv.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.spi.internal.IgnoredFiles;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.server.overview;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Overview;

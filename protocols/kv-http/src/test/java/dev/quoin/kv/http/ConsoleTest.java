@@ -8,7 +8,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
+import dev.quoin.kv.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.internal.text.PercentEncoding;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.tck.Awaits;

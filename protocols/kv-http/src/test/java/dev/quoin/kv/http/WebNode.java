@@ -2,7 +2,7 @@ package dev.quoin.kv.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
+import dev.quoin.kv.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import java.io.IOException;

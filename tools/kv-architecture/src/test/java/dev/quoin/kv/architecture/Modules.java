@@ -39,7 +39,12 @@ final class Modules {
     module("kv-core", "dev.quoin.kv.core..", "kv-internal");
     module("kv-backup", "dev.quoin.kv.backup", "kv-core");
     module("kv-consensus", "dev.quoin.kv.consensus.raft..", "kv-internal");
-    module("kv-cluster", "dev.quoin.kv.consensus.cluster..", "kv-core");
+    ALL.put(
+        "kv-cluster",
+        new Module(
+            "kv-cluster",
+            List.of("dev.quoin.kv.cluster..", "dev.quoin.kv.consensus.cluster"),
+            List.of("kv-core")));
     module("kv-log", "dev.quoin.kv.storage.mmap.log..", "kv-spi");
     module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-internal");
     module("kv-storage-lmdb", "dev.quoin.kv.storage.lmdb..", "kv-internal");

@@ -60,7 +60,7 @@ final class Rules {
           "io.netty..",
           List.of("dev.quoin.kv.resp..", "dev.quoin.kv.transport.netty..", "dev.quoin.kv.http.."));
 
-  /** What the server may use besides the package {@code consensus.cluster}. */
+  /** What the server may use besides the package {@code cluster}. */
   private static final Set<String> CLUSTER_FACADE =
       Set.of(
           "ClusterNode",
@@ -86,6 +86,7 @@ final class Rules {
     "dev.quoin.kv.core..",
     "dev.quoin.kv.backup",
     "dev.quoin.kv.consensus..",
+    "dev.quoin.kv.cluster..",
     "dev.quoin.kv.storage..",
     "dev.quoin.kv.backup.s3..",
     "dev.quoin.kv.records",
@@ -180,12 +181,12 @@ final class Rules {
         .resideInAPackage("dev.quoin.kv.server..")
         .should()
         .dependOnClassesThat(
-            resideInAPackage("dev.quoin.kv.consensus..")
+            resideInAnyPackage("dev.quoin.kv.cluster..", "dev.quoin.kv.consensus.raft..")
                 .and(
                     describe(
                         "are not the cluster's interfaces, entry points or reports",
                         type ->
-                            !type.getPackageName().equals("dev.quoin.kv.consensus.cluster")
+                            !type.getPackageName().equals("dev.quoin.kv.cluster")
                                 && !CLUSTER_FACADE.contains(outermost(type)))))
         .allowEmptyShould(true);
   }

@@ -50,6 +50,7 @@ final class TypeSurface {
           "dev.quoin.kv.opentelemetry",
           "dev.quoin.kv.core",
           "dev.quoin.kv.core.session",
+          "dev.quoin.kv.cluster",
           "dev.quoin.kv.consensus.cluster",
           "dev.quoin.kv.consensus.raft",
           "dev.quoin.kv.backup",

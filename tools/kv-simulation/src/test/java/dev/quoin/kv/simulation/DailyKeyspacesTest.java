@@ -14,7 +14,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.Backups;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;

@@ -3,7 +3,7 @@ package dev.quoin.kv.simulation;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.cluster.ClusterOptions;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.tck.fault.FaultyFiles;

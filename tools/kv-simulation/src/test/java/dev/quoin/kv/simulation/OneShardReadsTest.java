@@ -12,7 +12,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;

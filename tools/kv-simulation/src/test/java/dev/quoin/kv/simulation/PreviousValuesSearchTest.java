@@ -12,7 +12,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
-import dev.quoin.kv.consensus.cluster.LayoutOptions;
+import dev.quoin.kv.cluster.LayoutOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.simulation;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
-import dev.quoin.kv.consensus.cluster.shard.state.Cell;
+import dev.quoin.kv.cluster.recovery.QuorumLossRecovery;
+import dev.quoin.kv.cluster.shard.state.Cell;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;

@@ -22,7 +22,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
+import dev.quoin.kv.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.routing.PoolMode;

@@ -2,9 +2,9 @@ package dev.quoin.kv.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.AdmitNode;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.catalog.CatalogCommand.AdmitNode;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;

@@ -5,7 +5,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.trace.Tracer;

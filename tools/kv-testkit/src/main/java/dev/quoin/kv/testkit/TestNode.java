@@ -1,6 +1,6 @@
 package dev.quoin.kv.testkit;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;

@@ -2,7 +2,7 @@ package dev.quoin.kv.cli.admin;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.routing.ShardMap;
 

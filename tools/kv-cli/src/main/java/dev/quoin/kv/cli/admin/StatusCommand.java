@@ -6,7 +6,7 @@ import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.cli.command;
 
-import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.cluster.recovery.NodeStorage;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;

@@ -2,7 +2,7 @@ package dev.quoin.kv.cli.command;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.consensus.cluster.DamagedNodeException;
+import dev.quoin.kv.cluster.DamagedNodeException;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.runtime.FileInUseException;
 import java.io.IOException;

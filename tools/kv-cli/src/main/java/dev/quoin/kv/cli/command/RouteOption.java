@@ -1,6 +1,6 @@
 package dev.quoin.kv.cli.command;
 
-import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
+import dev.quoin.kv.cluster.recovery.RouteChanges;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.dev;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;

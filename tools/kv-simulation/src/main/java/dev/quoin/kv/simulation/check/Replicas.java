@@ -2,8 +2,8 @@ package dev.quoin.kv.simulation.check;
 
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.EventualPoolStatus;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;

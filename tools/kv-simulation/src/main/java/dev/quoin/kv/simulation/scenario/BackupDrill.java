@@ -6,7 +6,7 @@ import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.BackupSchedule;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Retention;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.RemoteExport;

@@ -2,9 +2,9 @@ package dev.quoin.kv.simulation.scenario;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.Verdict;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.Verdict;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;

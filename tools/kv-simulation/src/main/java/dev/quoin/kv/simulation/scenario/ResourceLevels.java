@@ -1,6 +1,6 @@
 package dev.quoin.kv.simulation.scenario;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.simulation.workload.WebShop;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedNode;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClientBuilder;
-import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
+import dev.quoin.kv.cluster.shard.space.Fullness;
 import dev.quoin.kv.simulation.check.CallAccounts;
 import dev.quoin.kv.simulation.workload.RandomFaults;
 import dev.quoin.kv.simulation.workload.Splitter;

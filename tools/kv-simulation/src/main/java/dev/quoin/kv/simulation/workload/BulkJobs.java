@@ -6,7 +6,7 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.cluster.ClusterOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;

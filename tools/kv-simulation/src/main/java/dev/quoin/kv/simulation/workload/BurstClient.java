@@ -4,7 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.cluster.Failure;
 import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.quoin.kv.simulation.workload;
 
-import dev.quoin.kv.consensus.cluster.LayoutOptions;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.AdmitNode;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.DrainNode;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.SetMaintenance;
+import dev.quoin.kv.cluster.LayoutOptions;
+import dev.quoin.kv.cluster.catalog.CatalogCommand;
+import dev.quoin.kv.cluster.catalog.CatalogCommand.AdmitNode;
+import dev.quoin.kv.cluster.catalog.CatalogCommand.DrainNode;
+import dev.quoin.kv.cluster.catalog.CatalogCommand.SetMaintenance;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.simulation.workload;
 
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.cluster.ClusterOptions;
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
 import dev.quoin.kv.testkit.simulation.internal.RequestFaults;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.simulation.workload;
 
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.ClusterOptions;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;

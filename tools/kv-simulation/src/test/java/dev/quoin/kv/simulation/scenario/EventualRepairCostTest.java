@@ -15,7 +15,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.cluster.EventualPoolStatus;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.simulation.check.Replicas;

@@ -3,8 +3,8 @@ package dev.quoin.kv.simulation.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.simulation.scenario.ImpatientOperator.Signal;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.tck.Seeds;

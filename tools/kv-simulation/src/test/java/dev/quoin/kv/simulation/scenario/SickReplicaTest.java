@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.simulation.ClusterOperations;
 import dev.quoin.kv.simulation.check.Replicas;

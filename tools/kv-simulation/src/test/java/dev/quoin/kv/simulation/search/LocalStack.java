@@ -1,7 +1,7 @@
 package dev.quoin.kv.simulation.search;
 
 import dev.quoin.kv.backup.Backups;
-import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.cluster.recovery.NodeStorage;
 import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;

@@ -7,7 +7,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.simulation.ClusterOperations;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.testkit.cost;
 
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.cluster.ClusterOptions;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;

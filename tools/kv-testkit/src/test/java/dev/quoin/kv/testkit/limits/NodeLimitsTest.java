@@ -3,10 +3,10 @@ package dev.quoin.kv.testkit.limits;
 import static dev.quoin.kv.testkit.limits.Calls.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
-import dev.quoin.kv.consensus.cluster.shard.space.DiskSpace;
-import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
+import dev.quoin.kv.cluster.ClusterOptions;
+import dev.quoin.kv.cluster.membership.ClusterClock;
+import dev.quoin.kv.cluster.shard.space.DiskSpace;
+import dev.quoin.kv.cluster.shard.space.Fullness;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.log.MmapLog;
 import dev.quoin.kv.storage.mmap.log.MmapLogOptions;

@@ -17,7 +17,7 @@ import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.PoolOptions;
-import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.server.Node;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.testkit.simulation.internal;
 
-import dev.quoin.kv.consensus.cluster.recovery.ClusterImport;
-import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.cluster.recovery.ClusterImport;
+import dev.quoin.kv.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.fault.CrashableFiles;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.testkit.simulation.internal;
 
-import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.cluster.ClusterParts;
 import dev.quoin.kv.core.session.SessionOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.quoin.kv.testkit.simulation.internal;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
+import dev.quoin.kv.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.testkit.simulation.internal;
 
-import dev.quoin.kv.consensus.cluster.shard.replica.ExecutionListener;
+import dev.quoin.kv.cluster.shard.replica.ExecutionListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.Endpoint;

@@ -1,8 +1,0 @@
-/**
- * Tests one Raft group on the production loop, store and codec, with a simulated clock, disk and
- * network. Start at {@code SimulatedGroup}.
- */
-@NullMarked
-package dev.quoin.kv.consensus.raft.simulation;
-
-import org.jspecify.annotations.NullMarked;
