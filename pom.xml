@@ -44,6 +44,7 @@
     <module>kv-consensus</module>
     <module>kv-cluster</module>
     <module>kv-log</module>
+    <module>kv-backup</module>
     <module>kv-client</module>
     <module>kv-server</module>
     <module>kv-member</module>
@@ -61,7 +62,6 @@
     <module>protocols/kv-http</module>
 
     <!-- Integrations: adapters for other libraries and services -->
-    <module>integrations/kv-backup</module>
     <module>integrations/kv-backup-s3</module>
     <module>integrations/kv-json</module>
     <module>integrations/kv-opentelemetry</module>

@@ -97,7 +97,7 @@ final class LimitsPageTest {
               "tools/kv-tck LimitsTck.aBatchAtTheSizeLimitIsWrittenAndALargerOneIsRefusedEntirely"),
           Map.entry(
               "Number of keys",
-              "integrations/kv-backup SmallHeapTest.backupOfAFullStoreIsRestoredWithTheHeapThatWroteIt"));
+              "kv-backup SmallHeapTest.backupOfAFullStoreIsRestoredWithTheHeapThatWroteIt"));
 
   /** The rows that no test covers at the documented value. Do not add to them. */
   private static final Set<String> UNCOVERED =

@@ -8,7 +8,6 @@
     <groupId>dev.quoin</groupId>
     <artifactId>quoin-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>kv-backup</artifactId>
