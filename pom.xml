@@ -57,7 +57,7 @@
     <module>kv-transport-grpc</module>
 
     <!-- Protocols: other ways to reach a node, and the Netty code that they share -->
-    <module>protocols/kv-netty</module>
+    <module>protocols/kv-listener</module>
     <module>protocols/kv-resp</module>
     <module>protocols/kv-http</module>
 
@@ -329,7 +329,7 @@
       </dependency>
       <dependency>
         <groupId>dev.quoin</groupId>
-        <artifactId>kv-netty</artifactId>
+        <artifactId>kv-listener</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

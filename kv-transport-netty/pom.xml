@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-netty</artifactId>
+      <artifactId>kv-listener</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-netty</artifactId>
+      <artifactId>kv-listener</artifactId>
     </dependency>
     <dependency>
       <!-- Not used by this module. Applications that declare only kv-http rely on it for the

@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-netty</artifactId>
+      <artifactId>kv-listener</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>

@@ -116,7 +116,7 @@
       </dependency>
       <dependency>
         <groupId>dev.quoin</groupId>
-        <artifactId>kv-netty</artifactId>
+        <artifactId>kv-listener</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -4,7 +4,7 @@
  */
 module dev.quoin.kv.transport.netty {
   requires transitive dev.quoin.kv.spi;
-  requires dev.quoin.kv.netty;
+  requires dev.quoin.kv.listener;
   requires dev.quoin.kv.resp;
   requires dev.quoin.kv.internal;
   requires io.netty.buffer;

@@ -2,7 +2,7 @@
 module dev.quoin.kv.http {
   requires transitive dev.quoin.kv.spi;
   requires tools.jackson.core;
-  requires dev.quoin.kv.netty;
+  requires dev.quoin.kv.listener;
   // Not used here. Keeps the native transport in the module graph of existing applications.
   requires dev.quoin.kv.transport.netty;
   requires dev.quoin.kv.internal;

@@ -2,7 +2,7 @@
 @SuppressWarnings("module") // The target of the export is compiled after this module.
 module dev.quoin.kv.resp {
   requires static com.google.errorprone.annotations;
-  requires dev.quoin.kv.netty;
+  requires dev.quoin.kv.listener;
   requires dev.quoin.kv.internal;
   requires io.netty.buffer;
   requires io.netty.common;

@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.netty;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.internal.wiring.OptionValues;
 import dev.quoin.kv.internal.wiring.Setting;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Platform;

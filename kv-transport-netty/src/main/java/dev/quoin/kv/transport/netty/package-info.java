@@ -3,7 +3,7 @@
  * traffic between nodes uses a separate listener.
  *
  * <p>Start at {@link dev.quoin.kv.transport.netty.NettyTransport}. May depend on kv-spi,
- * kv-internal, kv-netty, kv-resp and Netty, but not on an engine, another transport or a higher
+ * kv-internal, kv-listener, kv-resp and Netty, but not on an engine, another transport or a higher
  * layer. The public API exposes no Netty types.
  */
 @NullMarked

@@ -1,9 +1,9 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.text.Login;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.server.ConnectionContext;
+import dev.quoin.kv.listener.text.Login;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

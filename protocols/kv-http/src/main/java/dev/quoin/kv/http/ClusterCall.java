@@ -1,8 +1,8 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.netty.json.JsonText;
-import dev.quoin.kv.netty.json.StatusJson;
+import dev.quoin.kv.listener.json.JsonText;
+import dev.quoin.kv.listener.json.StatusJson;
 import dev.quoin.kv.spi.message.Overview;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Overview.Traffic;

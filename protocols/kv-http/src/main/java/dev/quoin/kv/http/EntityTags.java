@@ -1,7 +1,7 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Version;
-import dev.quoin.kv.netty.json.JsonText;
+import dev.quoin.kv.listener.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -5,7 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.internal.text.PercentEncoding;
-import dev.quoin.kv.netty.json.JsonText;
+import dev.quoin.kv.listener.json.JsonText;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;

@@ -7,7 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.internal.text.Utf8;
-import dev.quoin.kv.netty.json.JsonTtl;
+import dev.quoin.kv.listener.json.JsonTtl;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.trace.TraceHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;

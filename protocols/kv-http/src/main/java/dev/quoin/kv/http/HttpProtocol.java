@@ -2,10 +2,10 @@ package dev.quoin.kv.http;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.Match;
-import dev.quoin.kv.netty.server.WireProtocol;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.server.ConnectionContext;
+import dev.quoin.kv.listener.server.Match;
+import dev.quoin.kv.listener.server.WireProtocol;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import io.netty.buffer.ByteBuf;

@@ -2,7 +2,7 @@ package dev.quoin.kv.http;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.netty.json.JsonText;
+import dev.quoin.kv.listener.json.JsonText;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;

@@ -1,10 +1,10 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.ListenerContext;
-import dev.quoin.kv.netty.server.MemoryBudget;
-import dev.quoin.kv.netty.server.NettyServer;
+import dev.quoin.kv.listener.loop.EventLoops;
+import dev.quoin.kv.listener.server.ListenerContext;
+import dev.quoin.kv.listener.server.MemoryBudget;
+import dev.quoin.kv.listener.server.NettyServer;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;

@@ -3,8 +3,9 @@
  * metrics.
  *
  * <p>Start at {@link dev.quoin.kv.http.Routes}, which lists the endpoints, and {@link
- * dev.quoin.kv.http.HttpDialect}, which parses requests. kv-netty handles connections, limits and
- * response order. May depend on kv-spi, kv-internal, kv-netty, Netty and Jackson's streaming API.
+ * dev.quoin.kv.http.HttpDialect}, which parses requests. kv-listener handles connections, limits
+ * and response order. May depend on kv-spi, kv-internal, kv-listener, Netty and Jackson's streaming
+ * API.
  */
 @NullMarked
 package dev.quoin.kv.http;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.Match;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.server.Match;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.command.RespCommands;
 import dev.quoin.kv.spi.runtime.Platform;
 import io.netty.buffer.ByteBuf;

@@ -3,7 +3,7 @@ package dev.quoin.kv.resp;
 import static dev.quoin.kv.resp.testing.EmbeddedClient.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.ManualExecutor;
 import dev.quoin.kv.resp.testing.StoreHandler;

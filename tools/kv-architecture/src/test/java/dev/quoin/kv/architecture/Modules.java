@@ -49,16 +49,16 @@ final class Modules {
     module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-internal");
     module("kv-storage-lmdb", "dev.quoin.kv.storage.lmdb..", "kv-internal");
     module("kv-storage-mmap", "dev.quoin.kv.storage.mmap..", "kv-internal");
-    module("kv-netty", "dev.quoin.kv.netty..", "kv-internal");
-    module("kv-resp", "dev.quoin.kv.resp..", "kv-netty");
+    module("kv-listener", "dev.quoin.kv.listener..", "kv-internal");
+    module("kv-resp", "dev.quoin.kv.resp..", "kv-listener");
     module(
         "kv-transport-netty",
         "dev.quoin.kv.transport.netty..",
         "kv-internal",
-        "kv-netty",
+        "kv-listener",
         "kv-resp");
     module("kv-transport-grpc", "dev.quoin.kv.transport.grpc..", "kv-internal");
-    module("kv-http", "dev.quoin.kv.http..", "kv-netty", "kv-transport-netty");
+    module("kv-http", "dev.quoin.kv.http..", "kv-listener", "kv-transport-netty");
     module("kv-client", "dev.quoin.kv.client..", "kv-internal");
     module(
         "kv-server",

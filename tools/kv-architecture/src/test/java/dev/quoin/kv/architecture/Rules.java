@@ -40,7 +40,7 @@ final class Rules {
           Map.entry("dev.quoin.shaded.caffeine..", "kv-near-cache"),
           Map.entry("io.opentelemetry..", "kv-opentelemetry"),
           Map.entry("software.amazon.awssdk..", "kv-backup-s3"),
-          Map.entry("io.netty..", "kv-netty"),
+          Map.entry("io.netty..", "kv-listener"),
           Map.entry("io.grpc..", "kv-transport-grpc"),
           Map.entry("org.rocksdb..", "kv-storage-rocks"),
           Map.entry("org.lmdbjava..", "kv-storage-lmdb"),

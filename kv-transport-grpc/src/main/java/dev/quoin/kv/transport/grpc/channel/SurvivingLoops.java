@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadFactory;
 
 /**
  * Event loops that continue after an {@link OutOfMemoryError}, which terminates Netty's standard
- * loops. The class of the same name in kv-netty cannot be used, because gRPC has a shaded copy of
- * Netty.
+ * loops. The class of the same name in kv-listener cannot be used, because gRPC has a shaded copy
+ * of Netty.
  */
 final class SurvivingLoops extends MultiThreadIoEventLoopGroup {
   SurvivingLoops(int threads, ThreadFactory factory, IoHandlerFactory io) {

@@ -7,7 +7,7 @@ import dev.quoin.kv.internal.call.ResultRoom;
 import dev.quoin.kv.internal.call.WriteResults;
 import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.internal.wire.ResponseSize;
-import dev.quoin.kv.netty.loop.Mailbox;
+import dev.quoin.kv.listener.loop.Mailbox;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.netty.binary;
 import dev.quoin.kv.internal.call.PostponedReads;
 import dev.quoin.kv.internal.call.ResultRoom;
 import dev.quoin.kv.internal.call.WriteResults;
-import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.listener.server.ConnectionContext;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

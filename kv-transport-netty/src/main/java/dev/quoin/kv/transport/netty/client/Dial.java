@@ -2,7 +2,7 @@ package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.TlsHandlers;
+import dev.quoin.kv.listener.server.TlsHandlers;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Endpoint;

@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.netty.client;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.wire.ConnectSuppliers;
-import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.listener.loop.EventLoops;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;

@@ -4,7 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.internal.call.Outcomes;
-import dev.quoin.kv.netty.loop.Mailbox;
+import dev.quoin.kv.listener.loop.Mailbox;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -2,7 +2,7 @@
  * The client side of the native binary protocol.
  *
  * <p>Start at {@link dev.quoin.kv.transport.netty.client.NettyClient}. May depend on kv-spi,
- * kv-internal, kv-netty, Netty and {@code codec}.
+ * kv-internal, kv-listener, Netty and {@code codec}.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.client;

@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.concurrent.Burst;
-import dev.quoin.kv.netty.server.InputBuffers;
+import dev.quoin.kv.listener.server.InputBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

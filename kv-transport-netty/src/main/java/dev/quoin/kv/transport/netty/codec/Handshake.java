@@ -1,6 +1,6 @@
 package dev.quoin.kv.transport.netty.codec;
 
-import dev.quoin.kv.netty.server.Match;
+import dev.quoin.kv.listener.server.Match;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 

@@ -5,8 +5,8 @@
  * <p>Start at {@link dev.quoin.kv.transport.netty.codec.Frame} for the frame layout; {@link
  * dev.quoin.kv.transport.netty.codec.RequestCodec} and {@link
  * dev.quoin.kv.transport.netty.codec.ResponseCodec} encode the bodies. Every received length is
- * checked against its frame before memory is allocated. May depend on kv-spi, kv-internal, kv-netty
- * and Netty.
+ * checked against its frame before memory is allocated. May depend on kv-spi, kv-internal,
+ * kv-listener and Netty.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.codec;

@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.netty.json;
 
-import dev.quoin.kv.netty.json.InvalidRequestException;
-import dev.quoin.kv.netty.json.JsonText;
-import dev.quoin.kv.netty.text.Dialect;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.json.InvalidRequestException;
+import dev.quoin.kv.listener.json.JsonText;
+import dev.quoin.kv.listener.text.Dialect;
+import dev.quoin.kv.listener.text.Step;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;

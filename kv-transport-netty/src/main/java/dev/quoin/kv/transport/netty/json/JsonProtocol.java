@@ -1,10 +1,10 @@
 package dev.quoin.kv.transport.netty.json;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.Match;
-import dev.quoin.kv.netty.server.WireProtocol;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.server.ConnectionContext;
+import dev.quoin.kv.listener.server.Match;
+import dev.quoin.kv.listener.server.WireProtocol;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.netty.json;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.netty.json.JsonText;
+import dev.quoin.kv.listener.json.JsonText;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;

@@ -2,7 +2,7 @@
  * The JSON-lines protocol: one request per line, usable with {@code nc} or from any language.
  *
  * <p>Start at {@link dev.quoin.kv.transport.netty.json.JsonProtocol}. May depend on kv-spi,
- * kv-netty, Netty and Jackson's streaming API.
+ * kv-listener, Netty and Jackson's streaming API.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.json;

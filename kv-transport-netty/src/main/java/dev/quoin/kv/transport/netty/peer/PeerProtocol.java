@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.netty.peer;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.Match;
-import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.listener.server.ConnectionContext;
+import dev.quoin.kv.listener.server.Match;
+import dev.quoin.kv.listener.server.WireProtocol;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.PeerHandler;

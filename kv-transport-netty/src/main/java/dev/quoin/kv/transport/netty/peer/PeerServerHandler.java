@@ -2,7 +2,7 @@ package dev.quoin.kv.transport.netty.peer;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.listener.server.ConnectionContext;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.transport.netty.codec.Frame;
 import dev.quoin.kv.transport.netty.codec.FrameHandler;

@@ -3,7 +3,7 @@
  * receives their messages.
  *
  * <p>Start at {@link dev.quoin.kv.transport.netty.peer.NettyPeers}. May depend on kv-spi,
- * kv-internal, kv-netty, Netty, {@code client} and {@code codec}.
+ * kv-internal, kv-listener, Netty, {@code client} and {@code codec}.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.peer;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.transport.netty.fuzz;
 
-import dev.quoin.kv.netty.server.WireProtocol;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.server.WireProtocol;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.transport.netty.binary.NativeProtocol;

@@ -2,9 +2,9 @@ package dev.quoin.kv.transport.netty.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.server.EmbeddedListener;
-import dev.quoin.kv.netty.server.ListenerContext;
-import dev.quoin.kv.netty.server.MemoryBudget;
+import dev.quoin.kv.listener.server.EmbeddedListener;
+import dev.quoin.kv.listener.server.ListenerContext;
+import dev.quoin.kv.listener.server.MemoryBudget;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;

@@ -2,7 +2,7 @@ package dev.quoin.kv.transport.netty.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.listener.loop.EventLoops;
 import dev.quoin.kv.tck.Awaits;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;

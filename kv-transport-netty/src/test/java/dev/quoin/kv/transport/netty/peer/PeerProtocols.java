@@ -1,6 +1,6 @@
 package dev.quoin.kv.transport.netty.peer;
 
-import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.listener.server.WireProtocol;
 import dev.quoin.kv.spi.transport.PeerHandler;
 
 /** Exposes the package-private {@link PeerProtocol} to tests in other packages. */

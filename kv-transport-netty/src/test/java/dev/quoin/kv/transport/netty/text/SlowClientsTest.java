@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Version;
-import dev.quoin.kv.netty.server.MemoryBudget;
+import dev.quoin.kv.listener.server.MemoryBudget;
 import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -194,7 +194,7 @@ final class SlowClientsTest {
 
   @Test
   void pipelineThatCannotFitIsClosedWithALogLineThatNamesTheLimit() throws Exception {
-    Logger logger = Logger.getLogger("dev.quoin.kv.netty.server.ConnectionGuard");
+    Logger logger = Logger.getLogger("dev.quoin.kv.listener.server.ConnectionGuard");
     List<String> lines = new CopyOnWriteArrayList<>();
     logger.setFilter(line -> lines.add(line.getMessage()));
     try (TextListener node = listenWithLittleMemory(SHORT_STALL)) {

@@ -2,8 +2,8 @@ package dev.quoin.kv.transport.netty.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.server.WireProtocol;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.server.WireProtocol;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.ManualExecutor;

@@ -3,11 +3,11 @@ package dev.quoin.kv.transport.netty.text;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.ListenerContext;
-import dev.quoin.kv.netty.server.MemoryBudget;
-import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.loop.EventLoops;
+import dev.quoin.kv.listener.server.ListenerContext;
+import dev.quoin.kv.listener.server.MemoryBudget;
+import dev.quoin.kv.listener.server.NettyServer;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;

@@ -2,11 +2,11 @@ package dev.quoin.kv.transport.netty.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.ListenerContext;
-import dev.quoin.kv.netty.server.MemoryBudget;
-import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.loop.EventLoops;
+import dev.quoin.kv.listener.server.ListenerContext;
+import dev.quoin.kv.listener.server.MemoryBudget;
+import dev.quoin.kv.listener.server.NettyServer;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.resp.testing.ManualExecutor;
 import dev.quoin.kv.resp.testing.StoreHandler;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.resp.codec;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;

@@ -3,8 +3,8 @@ package dev.quoin.kv.resp.codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.server.ConnectionContext;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.spi.message.Response;
 
 /**

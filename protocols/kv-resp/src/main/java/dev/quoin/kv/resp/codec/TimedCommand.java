@@ -3,7 +3,7 @@ package dev.quoin.kv.resp.codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.call.WriteWait;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;

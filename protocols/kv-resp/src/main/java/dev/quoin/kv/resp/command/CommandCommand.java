@@ -1,6 +1,6 @@
 package dev.quoin.kv.resp.command;
 
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespWriter;
 import io.netty.buffer.ByteBuf;

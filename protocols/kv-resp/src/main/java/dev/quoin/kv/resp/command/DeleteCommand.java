@@ -3,7 +3,7 @@ package dev.quoin.kv.resp.command;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;

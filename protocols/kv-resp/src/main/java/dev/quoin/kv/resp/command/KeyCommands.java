@@ -8,7 +8,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.internal.call.PagedCount;
 import dev.quoin.kv.internal.call.RangeDeletion;
 import dev.quoin.kv.internal.wire.OwnKeyspaces;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.resp.codec.Glob;
 import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.internal.call.PagedCount;
-import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.listener.server.ConnectionContext;
 import dev.quoin.kv.resp.codec.UnaryResponder;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

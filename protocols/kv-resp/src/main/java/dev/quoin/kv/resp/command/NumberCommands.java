@@ -1,7 +1,7 @@
 package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespErrors;

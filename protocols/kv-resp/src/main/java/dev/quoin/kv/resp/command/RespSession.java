@@ -3,7 +3,7 @@ package dev.quoin.kv.resp.command;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.listener.server.ConnectionContext;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespNumbers;
 import dev.quoin.kv.resp.pubsub.Subscriber;

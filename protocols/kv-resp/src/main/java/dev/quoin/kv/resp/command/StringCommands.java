@@ -7,7 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.internal.wire.RequestKeys;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;

@@ -2,7 +2,7 @@ package dev.quoin.kv.resp.pubsub;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.resp.rewrite;
 
 import dev.quoin.kv.internal.call.Chunks;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

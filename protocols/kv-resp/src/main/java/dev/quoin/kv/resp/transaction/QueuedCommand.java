@@ -5,7 +5,7 @@ import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.listener.text.Step;
 import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespVersion;

@@ -2,7 +2,7 @@ package dev.quoin.kv.resp.transaction;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.listener.server.ConnectionContext;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.spi.message.Check;
 import java.util.ArrayList;

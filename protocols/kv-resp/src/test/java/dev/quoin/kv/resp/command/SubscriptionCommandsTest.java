@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.spi.message.Request;

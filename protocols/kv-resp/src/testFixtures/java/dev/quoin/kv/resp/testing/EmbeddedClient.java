@@ -2,11 +2,11 @@ package dev.quoin.kv.resp.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.ListenerContext;
-import dev.quoin.kv.netty.server.MemoryBudget;
-import dev.quoin.kv.netty.server.WireProtocol;
-import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.listener.server.ConnectionContext;
+import dev.quoin.kv.listener.server.ListenerContext;
+import dev.quoin.kv.listener.server.MemoryBudget;
+import dev.quoin.kv.listener.server.WireProtocol;
+import dev.quoin.kv.listener.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;

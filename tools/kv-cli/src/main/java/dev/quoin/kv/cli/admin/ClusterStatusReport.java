@@ -7,7 +7,7 @@ import dev.quoin.kv.cli.command.RowPrinter.Alarm;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.internal.status.ResourceUse;
-import dev.quoin.kv.netty.json.StatusJson;
+import dev.quoin.kv.listener.json.StatusJson;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
 import dev.quoin.kv.spi.message.ReplicaStatus;

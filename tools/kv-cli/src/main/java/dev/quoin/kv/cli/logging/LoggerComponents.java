@@ -24,7 +24,7 @@ final class LoggerComponents {
           entry("dev.quoin.kv.server.SecurityWarnings", Component.SECURITY),
           entry("dev.quoin.kv.spi.tls", Component.SECURITY),
           entry("dev.quoin.kv.transport", Component.NETWORK),
-          entry("dev.quoin.kv.netty", Component.NETWORK),
+          entry("dev.quoin.kv.listener", Component.NETWORK),
           entry("dev.quoin.kv.http", Component.NETWORK),
           entry("dev.quoin.kv.resp", Component.NETWORK));
 
