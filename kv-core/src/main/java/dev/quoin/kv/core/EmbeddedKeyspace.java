@@ -26,7 +26,7 @@ import dev.quoin.kv.internal.call.BackgroundCalls;
 import dev.quoin.kv.internal.call.Edits;
 import dev.quoin.kv.internal.call.PlatformKeyspace;
 import dev.quoin.kv.internal.call.StoreMember;
-import dev.quoin.kv.internal.call.Upkeep;
+import dev.quoin.kv.internal.call.UnsyncedKeyspace;
 import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.transaction.EscapedWrites;
 import dev.quoin.kv.internal.watch.ExpiryReads;
@@ -59,7 +59,7 @@ final class EmbeddedKeyspace
         PlatformKeyspace,
         ExpiryReads,
         BackgroundCalls,
-        Upkeep,
+        UnsyncedKeyspace,
         BulkWrites<Keyspace>,
         DurableReads<Bytes, Entry> {
   private final EmbeddedStore store;

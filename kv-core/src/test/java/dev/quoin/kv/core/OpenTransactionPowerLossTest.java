@@ -10,7 +10,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.internal.call.Upkeep;
+import dev.quoin.kv.internal.call.UnsyncedKeyspace;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.event.StorageListener;
@@ -92,7 +92,7 @@ class OpenTransactionPowerLossTest {
         disk = after;
         kv = open();
       } else if (kind < 6) {
-        Upkeep.of(kv.keyspace(NAME)).put(key, value);
+        UnsyncedKeyspace.of(kv.keyspace(NAME)).put(key, value);
       } else if (kind < 13 || open.isEmpty()) {
         OpenTransaction tx = client.begin();
         Optional<Entry> seen =

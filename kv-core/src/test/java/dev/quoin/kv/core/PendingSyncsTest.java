@@ -17,7 +17,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.internal.call.Upkeep;
+import dev.quoin.kv.internal.call.UnsyncedKeyspace;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
@@ -202,7 +202,7 @@ class PendingSyncsTest {
   @Test
   void upkeepNeedsNoSyncUntilAnAnswerDependsOnIt() {
     try (Watch watch = keyspace.watch(KeyRange.all())) {
-      assertThat(Upkeep.of(keyspace).delete(OTHER)).isTrue();
+      assertThat(UnsyncedKeyspace.of(keyspace).delete(OTHER)).isTrue();
       assertThat(watch.next(Duration.ZERO)).isPresent();
       assertThat(syncs).hasValue(0);
 

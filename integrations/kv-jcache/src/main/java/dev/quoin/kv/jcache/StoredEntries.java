@@ -20,7 +20,7 @@ import dev.quoin.kv.api.internal.DurableReads;
 import dev.quoin.kv.api.internal.DurableReads.Ends;
 import dev.quoin.kv.internal.call.Edits;
 import dev.quoin.kv.internal.call.PlatformKeyspace;
-import dev.quoin.kv.internal.call.Upkeep;
+import dev.quoin.kv.internal.call.UnsyncedKeyspace;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.opener.ConflictWarning;
 import dev.quoin.kv.opener.Prefixes;
@@ -162,7 +162,7 @@ final class StoredEntries<K, V> {
       Class<K> keyType,
       Class<V> valueType) {
     this.keyspace = keyspace;
-    this.unsynced = Upkeep.of(keyspace);
+    this.unsynced = UnsyncedKeyspace.of(keyspace);
     this.near = near;
     this.clock =
         (keyspace instanceof PlatformKeyspace own ? own.platform() : Platform.system()).clock();

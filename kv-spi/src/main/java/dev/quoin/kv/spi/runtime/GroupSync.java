@@ -60,7 +60,7 @@ public final class GroupSync {
 
   private final LongSupplier written;
   private final Device device;
-  private final Gathering gathering = new Gathering();
+  private final CommitDelay commitDelay = new CommitDelay();
   private final AtomicBoolean leading = new AtomicBoolean();
 
   /** The threads that are waiting for a sync, roughly in position order. */
@@ -117,7 +117,7 @@ public final class GroupSync {
           waiting.incrementAndGet();
           waiters.add(queued);
         } else if (yieldsLeft > 0) {
-          yieldsLeft = gathering.yields.tryYield() ? yieldsLeft - 1 : 0;
+          yieldsLeft = commitDelay.yields.tryYield() ? yieldsLeft - 1 : 0;
         } else if (leading.get()) {
           LockSupport.parkNanos(
               this, MAX_PARK_NANOS * (1 + waiting.get() / WAITERS_PER_PARK_PERIOD));
@@ -189,7 +189,7 @@ public final class GroupSync {
     try {
       if (synced < position && failure == null) {
         if (!Thread.currentThread().isVirtual()) {
-          gathering.await(() -> waiting.get() + own, written);
+          commitDelay.await(() -> waiting.get() + own, written);
         }
         long began = platform.clock().nanos();
         synced = device.sync(waiting.get() + own);
@@ -205,7 +205,7 @@ public final class GroupSync {
     } finally {
       boolean isAlone = waiting.get() + own <= 1;
       int served = own + release(failure == null ? synced : Long.MAX_VALUE);
-      gathering.served(served);
+      commitDelay.served(served);
       ownSyncsLeft =
           !isQuick || !isAlone
               ? 0

@@ -1,6 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
-import dev.quoin.kv.spi.runtime.Gathering;
+import dev.quoin.kv.spi.runtime.CommitDelay;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ final class WriteQueue {
    */
   private final List<WriteRequest> group = new ArrayList<>(16);
 
-  private final Gathering gathering = new Gathering();
+  private final CommitDelay commitDelay = new CommitDelay();
 
   /**
    * Creates a queue.
@@ -158,7 +158,7 @@ final class WriteQueue {
       group.get(i).next = finished;
       finished = group.get(i);
     }
-    gathering.served(group.size());
+    commitDelay.served(group.size());
     group.clear();
     busy.set(false);
     for (; finished != null; finished = finished.next) {
@@ -171,7 +171,7 @@ final class WriteQueue {
   private void gather() {
     WriteRequest first = group.isEmpty() ? waiting.peek() : group.get(0);
     if (first != null && first.wantsSync()) {
-      gathering.await(() -> group.size() + queued.get(), arrivals::get);
+      commitDelay.await(() -> group.size() + queued.get(), arrivals::get);
     }
   }
 

@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 final class InheritedValues {
   static final int FORMAT = 1;
 
-  private final List<Object> heirs = new ArrayList<>();
+  private final List<Object> objects = new ArrayList<>();
   private final List<Object> collections = new ArrayList<>();
 
   /** Notes an object that the stream writes or reads. */
   void add(Object object) {
     if (!InheritedFields.of(object.getClass()).isEmpty()) {
-      heirs.add(object);
+      objects.add(object);
     }
     // A wrapper's own collection is noted too, and asking a lazy one would load it.
     if ((object instanceof Set || object instanceof Map)
@@ -42,21 +42,21 @@ final class InheritedValues {
   }
 
   boolean isEmpty() {
-    return heirs.isEmpty();
+    return objects.isEmpty();
   }
 
   /** Writes the fields of the noted objects, including those that these fields refer to. */
   void write(ObjectOutputStream out) throws IOException {
-    for (int i = 0; i < heirs.size(); i++) {
-      Object heir = heirs.get(i);
-      InheritedFields inherited = InheritedFields.of(heir.getClass());
+    for (int i = 0; i < objects.size(); i++) {
+      Object object = objects.get(i);
+      InheritedFields inherited = InheritedFields.of(object.getClass());
       for (Field field : inherited.fields()) {
         try {
           field.setAccessible(true);
-          Object value = field.get(heir);
+          Object value = field.get(object);
           if (!inherited.isAssignedByConstructor(field, value)) {
             out.writeByte(FORMAT);
-            out.writeObject(heir);
+            out.writeObject(object);
             out.writeUTF(InheritedFields.nameOf(field));
             out.writeObject(value);
           }
@@ -65,7 +65,7 @@ final class InheritedValues {
             | InaccessibleObjectException
             | IllegalAccessException e) {
           throw new InvalidClassException(
-              heir.getClass().getName(),
+              object.getClass().getName(),
               "its inherited field %s cannot be stored; make it transient, or its value serializable and trusted (%s)"
                   .formatted(InheritedFields.nameOf(field), e));
         }
@@ -76,16 +76,16 @@ final class InheritedValues {
   /** Assigns the stored fields, except those that the classes no longer have. */
   static void read(ObjectInputStream in) throws IOException, ClassNotFoundException {
     while (in.read() == FORMAT) {
-      Object heir = in.readObject();
-      Field field = InheritedFields.find(heir.getClass(), in.readUTF());
+      Object object = in.readObject();
+      Field field = InheritedFields.find(object.getClass(), in.readUTF());
       Object value = in.readObject();
       if (field != null) {
         try {
           field.setAccessible(true);
-          field.set(heir, value);
+          field.set(object, value);
         } catch (IllegalAccessException | IllegalArgumentException e) {
           throw new InvalidClassException(
-              heir.getClass().getName(),
+              object.getClass().getName(),
               "the type of its field " + field.getName() + " has changed");
         }
       }
@@ -114,7 +114,7 @@ final class InheritedValues {
   /** Returns the failure for a value that does not come back as it was written. */
   InvalidClassException lost() {
     return new InvalidClassException(
-        heirs.get(0).getClass().getName(),
+        objects.get(0).getClass().getName(),
         "its inherited fields cannot be restored, for example because it is in a set; make its superclasses implement java.io.Serializable");
   }
 }

@@ -6,7 +6,7 @@ import dev.quoin.kv.Lease;
 import java.time.Duration;
 
 /** A keyspace that can make a write whose loss is harmless without waiting for the disk. */
-public interface Upkeep {
+public interface UnsyncedKeyspace {
   /** Returns a view whose blocking writes of single keys a power loss can take. */
   Keyspace unsynced();
 
@@ -18,13 +18,13 @@ public interface Upkeep {
    * not sync those, because a power loss also ends their holder.
    */
   static Lease lease(Kv kv, Duration time) {
-    return kv.keyspace(Kv.DEFAULT_KEYSPACE) instanceof Upkeep own
+    return kv.keyspace(Kv.DEFAULT_KEYSPACE) instanceof UnsyncedKeyspace own
         ? own.unsyncedLease(kv, time)
         : kv.lease(time);
   }
 
   /** Returns the unsynced view of a keyspace, or the keyspace itself if it has none. */
   static Keyspace of(Keyspace keyspace) {
-    return keyspace instanceof Upkeep own ? own.unsynced() : keyspace;
+    return keyspace instanceof UnsyncedKeyspace own ? own.unsynced() : keyspace;
   }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Only the current leader may use an instance.
  */
-public final class Gathering {
+public final class CommitDelay {
   /** The number of consecutive yields without progress after which the leader stops waiting. */
   private static final int MAX_IDLE_YIELDS = 4;
 
@@ -22,7 +22,7 @@ public final class Gathering {
   private int lastBatchSize;
 
   /** Creates an instance whose first wait returns immediately. */
-  public Gathering() {}
+  public CommitDelay() {}
 
   /**
    * Yields the CPU until the batch is as large as the previous one or other threads stop making
