@@ -5,6 +5,7 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.meta.CapacityRecord;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.spi.message.Arguments;

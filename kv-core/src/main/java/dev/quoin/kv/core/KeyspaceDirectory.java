@@ -8,9 +8,9 @@ import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
-import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
-import dev.quoin.kv.core.operation.Evictor;
+import dev.quoin.kv.core.meta.CapacityRecord;
+import dev.quoin.kv.core.meta.KeyspaceRecords;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
@@ -36,18 +36,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keyspaces of an embedded store, persisted in the table {@code meta}. The record {@code
- * keyspace/NAME} holds the keyspace's number, key limit and value limit (four bytes each), then its
- * route rule as text, which is omitted for a single route. The record {@code keyspaces} holds the
- * last number assigned. The entries of keyspace 7 are in the table {@code d7}.
- */
+/** The keyspaces of an embedded store, which it persists as {@link KeyspaceRecords}. */
 final class KeyspaceDirectory {
-  private static final Bytes PREFIX = Bytes.utf8("keyspace/");
-  static final Bytes LAST_NUMBER = Bytes.utf8("keyspaces");
-
-  static final String NO_POOL = "";
-
   /** The number under which a transaction reads a keyspace that does not exist. */
   static final int ABSENT = Integer.MAX_VALUE;
 
@@ -73,19 +63,19 @@ final class KeyspaceDirectory {
     this.meta = meta;
     this.newLimits = newLimits;
     this.route = route;
-    Bytes last = engine.get(meta, LAST_NUMBER);
+    Bytes last = engine.get(meta, KeyspaceRecords.LAST_NUMBER);
     if (last != null) {
-      lastNumber = MetaRecord.open(LAST_NUMBER, last).getInt();
+      lastNumber = MetaRecord.open(KeyspaceRecords.LAST_NUMBER, last).getInt();
     }
     // Checks every record, because a damaged key would make a keyspace's table look orphaned.
     try (Cursor cursor = engine.scan(meta, ScanRange.all())) {
       while (cursor.next()) {
         ByteBuffer fields = MetaRecord.open(cursor.key(), cursor.value());
-        String name = nameOf(cursor.key());
+        String name = KeyspaceRecords.nameOf(cursor.key());
         if (name == null) {
           continue;
         }
-        KeyspaceRoute saved = decode(name, fields);
+        KeyspaceRoute saved = KeyspaceRecords.decode(name, fields);
         // Earlier releases restored an empty keyspace without a table. It still reads as empty.
         if (!engine.isReadOnly()
             || engine.tableNames().contains(StoreLayout.table(saved.number()))) {
@@ -96,18 +86,6 @@ final class KeyspaceDirectory {
     if (!engine.isReadOnly()) {
       dropOrphanedTables();
     }
-  }
-
-  /** Returns the keyspace that a record of {@code meta} defines, or null for any other record. */
-  static @Nullable String nameOf(Bytes key) {
-    return key.startsWith(PREFIX) ? key.slice(PREFIX.length(), key.length()).toUtf8() : null;
-  }
-
-  static KeyspaceRoute decode(String name, ByteBuffer fields) {
-    int number = fields.getInt();
-    int keyLimit = fields.getInt();
-    int valueLimit = fields.getInt();
-    return new KeyspaceRoute(name, number, NO_POOL, rule(fields), keyLimit, valueLimit);
   }
 
   /** Drops orphaned tables, left by a crash while a keyspace was being created or dropped. */
@@ -146,12 +124,6 @@ final class KeyspaceDirectory {
     return new KeyspaceTable(route, engine, engine.table(StoreLayout.table(route.number())));
   }
 
-  private static RouteRule rule(ByteBuffer fields) {
-    return fields.hasRemaining()
-        ? RouteRule.parse(Bytes.copyOf(fields).toUtf8())
-        : RouteRule.single();
-  }
-
   Set<String> names() {
     return Collections.unmodifiableSet(new TreeSet<>(byName.keySet()));
   }
@@ -184,7 +156,7 @@ final class KeyspaceDirectory {
   /** Returns a route with the number {@link #ABSENT}, and the limits of a new keyspace. */
   KeyspaceRoute absent(String name) {
     return new KeyspaceRoute(
-        name, ABSENT, NO_POOL, route, newLimits.keyBytes(), newLimits.valueBytes());
+        name, ABSENT, KeyspaceRecords.NO_POOL, route, newLimits.keyBytes(), newLimits.valueBytes());
   }
 
   /**
@@ -253,7 +225,7 @@ final class KeyspaceDirectory {
       KeyspaceRoute raised = keyspace.route().raisedTo(raise.keyBytes(), raise.valueBytes());
       if (!raised.equals(keyspace.route())) {
         try (WriteBatch batch = engine.newBatch()) {
-          put(batch, meta, raised);
+          KeyspaceRecords.put(batch, meta, raised);
           engine.write(batch, StoreLayout.strongest(engine));
         }
         keyspace.route(raised);
@@ -280,7 +252,7 @@ final class KeyspaceDirectory {
         return false;
       }
       try (WriteBatch batch = engine.newBatch()) {
-        batch.delete(meta, PREFIX.concat(Bytes.utf8(name)));
+        batch.delete(meta, KeyspaceRecords.key(name));
         if (dropped.evictor() != null) {
           batch.delete(meta, CapacityRecord.key(dropped.route().number()));
         }
@@ -332,45 +304,11 @@ final class KeyspaceDirectory {
   private KeyspaceTable write(String name, RouteRule rule, int valueLimit) {
     int number = lastNumber + 1;
     KeyspaceTable created =
-        table(new KeyspaceRoute(name, number, NO_POOL, rule, newLimits.keyBytes(), valueLimit));
-    save(engine, meta, List.of(created.definition()), number);
+        table(
+            new KeyspaceRoute(
+                name, number, KeyspaceRecords.NO_POOL, rule, newLimits.keyBytes(), valueLimit));
+    KeyspaceRecords.save(engine, meta, List.of(created.definition()), number);
     lastNumber = number;
     return created;
-  }
-
-  /** Durably and atomically saves keyspaces and the last number assigned. */
-  static void save(
-      StorageEngine engine, Table meta, Collection<KeyspaceDefinition> keyspaces, int last) {
-    keyspaces.forEach(keyspace -> engine.table(StoreLayout.table(keyspace.route().number())));
-    try (WriteBatch batch = engine.newBatch()) {
-      for (KeyspaceDefinition keyspace : keyspaces) {
-        KeyspaceRoute route = keyspace.route();
-        put(batch, meta, route);
-        if (!keyspace.capacity().isUnlimited()) {
-          batch.put(
-              meta,
-              CapacityRecord.key(route.number()),
-              new CapacityRecord(keyspace.capacity(), Evictor.Size.UNKNOWN).encode(route.number()));
-        }
-      }
-      batch.put(
-          meta,
-          LAST_NUMBER,
-          MetaRecord.seal(LAST_NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(last)));
-      engine.write(batch, StoreLayout.strongest(engine));
-    }
-  }
-
-  private static void put(WriteBatch batch, Table meta, KeyspaceRoute route) {
-    Bytes key = PREFIX.concat(Bytes.utf8(route.name()));
-    RouteRule rule = route.rule();
-    Bytes text = rule instanceof RouteRule.Single ? Bytes.EMPTY : Bytes.utf8(rule.toString());
-    ByteBuffer fields =
-        ByteBuffer.allocate(3 * Integer.BYTES + text.length())
-            .putInt(route.number())
-            .putInt(route.keyLimitBytes())
-            .putInt(route.valueLimitBytes())
-            .put(text.asByteBuffer());
-    batch.put(meta, key, MetaRecord.seal(key, fields));
   }
 }

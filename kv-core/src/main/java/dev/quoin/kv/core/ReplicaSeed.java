@@ -4,6 +4,8 @@ import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
+import dev.quoin.kv.core.meta.CapacityRecord;
+import dev.quoin.kv.core.meta.RevisionSource;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;

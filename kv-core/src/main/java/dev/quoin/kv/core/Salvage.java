@@ -7,6 +7,10 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.TransformCheck;
 import dev.quoin.kv.core.export.EngineImport;
 import dev.quoin.kv.core.export.VersionFloor;
+import dev.quoin.kv.core.meta.KeyspaceRecords;
+import dev.quoin.kv.core.meta.RevisionSource;
+import dev.quoin.kv.core.salvage.SalvageTarget;
+import dev.quoin.kv.core.salvage.SalvagedMetadata;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -146,8 +150,7 @@ public final class Salvage {
     SalvagedMetadata metadata = reader.metadata();
     Table meta = copy.table(MetaRecord.TABLE);
 
-    KeyspaceDirectory.save(
-        copy, meta, rows.fitted(metadata.definitions()), metadata.lastKeyspace());
+    KeyspaceRecords.save(copy, meta, rows.fitted(metadata.definitions()), metadata.lastKeyspace());
     long reserved = Math.max(0, metadata.ceiling() - rows.lastIndex());
     long unknown = metadata.isIncomplete() ? UNKNOWN_VERSIONS : 0;
     RevisionSource.save(copy, meta, rows.nextIndex() + reserved + unknown, reader.lastTimestamp());

@@ -2,6 +2,8 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.meta.KeyspaceRecords;
+import dev.quoin.kv.core.salvage.SalvagedMetadata;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.Damage;
 import java.util.ArrayList;
@@ -70,7 +72,7 @@ final class SalvageFindings implements Consumer<Damage> {
   private static Finding internal(String table, Damage damage) {
     Bytes key = damage.key();
     boolean needed =
-        table.equals(MetaRecord.TABLE) && (key == null || KeyspaceDirectory.nameOf(key) != null);
+        table.equals(MetaRecord.TABLE) && (key == null || KeyspaceRecords.nameOf(key) != null);
     return new Finding(
         needed ? damage.effect() : Damage.Effect.HARMLESS,
         null,

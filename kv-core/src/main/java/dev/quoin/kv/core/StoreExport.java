@@ -14,6 +14,8 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Witness;
+import dev.quoin.kv.core.meta.KeyspaceRecords;
+import dev.quoin.kv.core.meta.RevisionSource;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.TransactionId;
@@ -39,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 /** Exports an embedded store for a backup, and restores one from a backup. */
 @Internal
 public final class StoreExport implements Export, AutoCloseable {
-  static final Bytes IDENTITY = Bytes.utf8("identity");
   private static final Bytes COPY = Bytes.utf8("copy");
   private static final long GROUP = 0;
 
@@ -150,9 +151,9 @@ public final class StoreExport implements Export, AutoCloseable {
   /** Returns the store's identity. The first backup sets it to the id of the current timeline. */
   private String identity() {
     store.checkOpen();
-    Bytes record = store.engine.get(store.engine.table(MetaRecord.TABLE), IDENTITY);
+    Bytes record = store.engine.get(store.engine.table(MetaRecord.TABLE), MetaRecord.IDENTITY);
     if (record != null) {
-      return Bytes.copyOf(MetaRecord.open(IDENTITY, record)).toUtf8();
+      return Bytes.copyOf(MetaRecord.open(MetaRecord.IDENTITY, record)).toUtf8();
     }
     if (store.engine.isReadOnly()) {
       // Nothing can be saved, so derive an identity that lasts until the store is written again.
@@ -164,8 +165,8 @@ public final class StoreExport implements Export, AutoCloseable {
   }
 
   static void saveIdentity(StorageEngine engine, String identity) {
-    Bytes record = MetaRecord.seal(IDENTITY, Bytes.utf8(identity));
-    engine.put(engine.table(MetaRecord.TABLE), IDENTITY, record, Durability.SYNC);
+    Bytes record = MetaRecord.seal(MetaRecord.IDENTITY, Bytes.utf8(identity));
+    engine.put(engine.table(MetaRecord.TABLE), MetaRecord.IDENTITY, record, Durability.SYNC);
   }
 
   @Override
@@ -191,7 +192,7 @@ public final class StoreExport implements Export, AutoCloseable {
         timeline(),
         store.engine.name(),
         List.of(),
-        List.of(new Layout.Pool(KeyspaceDirectory.NO_POOL, PoolMode.RAFT, List.of(GROUP))),
+        List.of(new Layout.Pool(KeyspaceRecords.NO_POOL, PoolMode.RAFT, List.of(GROUP))),
         lifetimes.all(),
         store.directory.lastNumber(),
         Math.max(lifetimes.now(), now()));
@@ -300,7 +301,7 @@ public final class StoreExport implements Export, AutoCloseable {
     image.replay(rows::add);
     rows.flush();
     Table meta = engine.table(MetaRecord.TABLE);
-    KeyspaceDirectory.save(
+    KeyspaceRecords.save(
         engine, meta, rows.fitted(layout.definitions().values()), layout.lastKeyspace());
     RevisionSource.save(engine, meta, rows.nextIndex(), HybridLogicalClock.at(layout.millis() + 1));
     saveIdentity(engine, layout.store());

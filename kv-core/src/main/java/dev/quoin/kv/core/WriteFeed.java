@@ -11,6 +11,7 @@ import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.core.history.PreviousValues;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.meta.RevisionSource;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.internal.Share;

@@ -5,7 +5,8 @@
  * network requests on the same store. The subpackages are internal, and shared with replicas:
  * {@code entry} (storage format), {@code operation} (one class per operation), {@code session}
  * (exactly-once writes), {@code history} (changes for watches), {@code export} (backups) and {@code
- * snapshot} (open snapshots).
+ * snapshot} (open snapshots). {@code meta} (its own records) and {@code salvage} serve only the
+ * embedded store.
  *
  * <p>Depends on kv-spi, kv-internal and kv-api, and on no engine, transport or replication library.
  * Time, threads, randomness and files come from {@code dev.quoin.kv.spi.runtime}.

@@ -15,6 +15,9 @@ public final class MetaRecord {
   /** The name of the table that holds the store's metadata. */
   public static final String TABLE = "meta";
 
+  /** The key of the record that identifies an embedded store in its backups. */
+  public static final Bytes IDENTITY = Bytes.utf8("identity");
+
   private static final int FORMAT = 1;
 
   /** The same layout as {@link #FORMAT}, but rejected by releases without expiry support. */

@@ -1,10 +1,14 @@
-package dev.quoin.kv.core;
+package dev.quoin.kv.core.salvage;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
+import dev.quoin.kv.core.meta.CapacityRecord;
+import dev.quoin.kv.core.meta.KeyspaceRecords;
+import dev.quoin.kv.core.meta.RevisionSource;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -21,7 +25,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What is left of the table {@code meta} of a damaged store, and the keyspace of each table. */
-final class SalvagedMetadata {
+public final class SalvagedMetadata {
   private final Map<String, KeyspaceRoute> byTable = new TreeMap<>();
   private final Set<String> lostNames = new TreeSet<>();
   private final Map<Bytes, Bytes> capacityRecords = new HashMap<>();
@@ -34,21 +38,21 @@ final class SalvagedMetadata {
   /**
    * Reads a record. Throws DAMAGED if it is corrupt, or another code for the wrong kind of store.
    */
-  void add(Bytes key, Bytes record) {
+  public void add(Bytes key, Bytes record) {
     ByteBuffer fields = MetaRecord.open(key, record);
-    String name = KeyspaceDirectory.nameOf(key);
+    String name = KeyspaceRecords.nameOf(key);
     if (name != null) {
-      KeyspaceRoute route = KeyspaceDirectory.decode(name, fields);
+      KeyspaceRoute route = KeyspaceRecords.decode(name, fields);
       byTable.put(StoreLayout.table(route.number()), route);
       lastKeyspace = Math.max(lastKeyspace, route.number());
-    } else if (key.equals(KeyspaceDirectory.LAST_NUMBER)) {
+    } else if (key.equals(KeyspaceRecords.LAST_NUMBER)) {
       lastKeyspace = Math.max(lastKeyspace, fields.getInt());
     } else if (CapacityRecord.isKey(key)) {
       capacityRecords.put(Bytes.copyOf(key.asByteBuffer()), Bytes.copyOf(record.asByteBuffer()));
     } else if (key.equals(RevisionSource.KEY)) {
       ceiling = fields.getLong();
       timestamp = Math.max(timestamp, fields.getLong());
-    } else if (key.equals(StoreExport.IDENTITY)) {
+    } else if (key.equals(MetaRecord.IDENTITY)) {
       identity = Bytes.copyOf(fields).toUtf8();
     } else if (key.equals(StoreLayout.KEY)) {
       StoreLayout.EMBEDDED.check(record);
@@ -56,9 +60,9 @@ final class SalvagedMetadata {
   }
 
   /** Notes the loss of a record, or of unknown records if {@code key} is null. */
-  void lost(@Nullable Bytes key) {
+  public void lost(@Nullable Bytes key) {
     incomplete = true;
-    String name = key == null ? null : KeyspaceDirectory.nameOf(key);
+    String name = key == null ? null : KeyspaceRecords.nameOf(key);
     if (name != null && isValid(name)) {
       lostNames.add(name);
     }
@@ -77,7 +81,7 @@ final class SalvagedMetadata {
    * Gives a keyspace to each table that may have lost its record, and returns those keyspaces. If
    * no record is lost, such a table belongs to a dropped keyspace.
    */
-  List<KeyspaceRoute> adopt(List<String> tables) {
+  public List<KeyspaceRoute> adopt(List<String> tables) {
     List<String> orphans =
         tables.stream().filter(table -> incomplete && !byTable.containsKey(table)).toList();
     for (String table : orphans) {
@@ -99,10 +103,10 @@ final class SalvagedMetadata {
           new KeyspaceRoute(
               name,
               number,
-              KeyspaceDirectory.NO_POOL,
+              KeyspaceRecords.NO_POOL,
               RouteRule.single(),
               EngineLimits.GUARANTEED_KEY_BYTES,
-              EmbeddedOptions.MAX_VALUE_LIMIT_BYTES);
+              SizeLimits.MAX.valueBytes());
       byTable.put(table, route);
       adopted.add(route);
     }
@@ -114,40 +118,40 @@ final class SalvagedMetadata {
   }
 
   /** Returns the keyspaces by the name of their table in the damaged store. */
-  Map<String, KeyspaceRoute> byTable() {
+  public Map<String, KeyspaceRoute> byTable() {
     return byTable;
   }
 
-  Collection<KeyspaceRoute> routes() {
+  public Collection<KeyspaceRoute> routes() {
     return byTable.values();
   }
 
-  List<KeyspaceDefinition> definitions() {
+  public List<KeyspaceDefinition> definitions() {
     return routes().stream()
         .map(route ->
             CapacityRecord.define(route, capacityRecords.get(CapacityRecord.key(route.number()))))
         .toList();
   }
 
-  int lastKeyspace() {
+  public int lastKeyspace() {
     return lastKeyspace;
   }
 
   /** Returns the last readable {@link RevisionSource#ceiling}, or 0. */
-  long ceiling() {
+  public long ceiling() {
     return ceiling;
   }
 
-  long timestamp() {
+  public long timestamp() {
     return timestamp;
   }
 
-  @Nullable String identity() {
+  public @Nullable String identity() {
     return identity;
   }
 
   /** Returns whether any record may be missing or outdated. */
-  boolean isIncomplete() {
+  public boolean isIncomplete() {
     return incomplete;
   }
 }

@@ -1,4 +1,4 @@
-package dev.quoin.kv.core;
+package dev.quoin.kv.core.meta;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
@@ -17,31 +17,31 @@ import org.jspecify.annotations.Nullable;
  * <p>The key has the keyspace's number, which is never reused, because an earlier release leaves
  * the record behind when it drops the keyspace.
  */
-record CapacityRecord(Capacity capacity, Evictor.Size bound) {
+public record CapacityRecord(Capacity capacity, Evictor.Size bound) {
   private static final Bytes PREFIX = Bytes.utf8("capacity/");
 
-  static Bytes key(int keyspace) {
+  public static Bytes key(int keyspace) {
     return PREFIX.concat(Bytes.utf8(Integer.toString(keyspace)));
   }
 
-  static boolean isKey(Bytes key) {
+  public static boolean isKey(Bytes key) {
     return key.startsWith(PREFIX);
   }
 
   /** Returns a keyspace's definition, given its record, or null if it has none. */
-  static KeyspaceDefinition define(KeyspaceRoute route, @Nullable Bytes record) {
+  public static KeyspaceDefinition define(KeyspaceRoute route, @Nullable Bytes record) {
     return KeyspaceDefinition.of(
         route, record == null ? Capacity.UNLIMITED : decode(route.number(), record).capacity());
   }
 
-  static CapacityRecord decode(int keyspace, Bytes record) {
+  public static CapacityRecord decode(int keyspace, Bytes record) {
     ByteBuffer fields = MetaRecord.open(key(keyspace), record);
     return new CapacityRecord(
         new Capacity(fields.getLong(), fields.getLong()),
         new Evictor.Size(fields.getLong(), fields.getLong()));
   }
 
-  Bytes encode(int keyspace) {
+  public Bytes encode(int keyspace) {
     return MetaRecord.seal(
         key(keyspace),
         ByteBuffer.allocate(4 * Long.BYTES)

@@ -1,4 +1,4 @@
-package dev.quoin.kv.core;
+package dev.quoin.kv.core.salvage;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -16,11 +16,11 @@ import java.util.List;
  * marker file last. No engine opens a directory that has files but no marker, so an interrupted
  * salvage cannot pass for a store. Unlike renaming a directory, this also works for a mount point.
  */
-final class SalvageTarget implements AutoCloseable {
+public final class SalvageTarget implements AutoCloseable {
   private static final String STAGE = "unfinished-salvage";
 
   /** The file that exists from the start of a salvage to its end. */
-  static final String CLAIM = STAGE + ".lock";
+  public static final String CLAIM = STAGE + ".lock";
 
   private final FileStore files;
   private final Path target;
@@ -30,7 +30,7 @@ final class SalvageTarget implements AutoCloseable {
   private boolean claimed;
 
   /** Checks the target without creating it. */
-  SalvageTarget(FileStore files, Path source, Path target) throws IOException {
+  public SalvageTarget(FileStore files, Path source, Path target) throws IOException {
     this.files = files;
     this.target = target;
     this.stage = target.resolve(STAGE);
@@ -79,7 +79,7 @@ final class SalvageTarget implements AutoCloseable {
    * Claims the target against other salvages, and returns the directory in which to build the
    * store.
    */
-  Path stage() throws IOException {
+  public Path stage() throws IOException {
     files.createPrivateDirectory(target);
     files.open(lockFile, FileStore.OpenMode.CREATE).close();
     claimed = true;
@@ -87,7 +87,7 @@ final class SalvageTarget implements AutoCloseable {
   }
 
   /** Durably moves the closed store into place. */
-  void publish() throws IOException {
+  public void publish() throws IOException {
     // A store may have been created here while the source was read, and renames would replace it.
     checkEmpty();
     for (Path file : files.list(stage)) {

@@ -1,4 +1,4 @@
-package dev.quoin.kv.core;
+package dev.quoin.kv.core.meta;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -23,11 +23,11 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>The ceiling is raised in the background when half of the reserved revisions are used, because
  * its sync also flushes all earlier writes, which can take seconds.
  */
-final class RevisionSource {
-  static final Bytes KEY = Bytes.utf8("revision");
+public final class RevisionSource {
+  public static final Bytes KEY = Bytes.utf8("revision");
 
   /** The number of revisions that one sync reserves. */
-  static final long RESERVED = 1 << 22;
+  public static final long RESERVED = 1 << 22;
 
   private final StorageEngine engine;
   private final Table meta;
@@ -37,7 +37,7 @@ final class RevisionSource {
   private final ReentrantLock reserveLock = new ReentrantLock();
   private volatile long ceiling;
 
-  RevisionSource(StorageEngine engine, Table meta, Platform platform) {
+  public RevisionSource(StorageEngine engine, Table meta, Platform platform) {
     this.engine = engine;
     this.meta = meta;
     this.reservations =
@@ -55,7 +55,7 @@ final class RevisionSource {
   }
 
   /** Returns a revision greater than all earlier ones. A failure to reserve is NOT_APPLIED. */
-  long next() {
+  public long next() {
     long revision = last.incrementAndGet();
     long remaining = ceiling - revision;
     if (remaining < 0) {
@@ -67,21 +67,21 @@ final class RevisionSource {
   }
 
   /** Returns a revision that is only reported to watches, and so needs no durable reservation. */
-  long nextUnstored() {
+  public long nextUnstored() {
     return last.incrementAndGet();
   }
 
   /** Returns an upper bound on all stored revisions. */
-  long ceiling() {
+  public long ceiling() {
     return ceiling;
   }
 
-  HybridLogicalClock time() {
+  public HybridLogicalClock time() {
     return time;
   }
 
   /** Returns a hybrid time greater than all earlier ones. */
-  long timestamp() {
+  public long timestamp() {
     return time.next();
   }
 
@@ -105,7 +105,7 @@ final class RevisionSource {
   }
 
   /** Stops the background reservations. */
-  void close() {
+  public void close() {
     reservations.close();
   }
 
@@ -130,7 +130,7 @@ final class RevisionSource {
   }
 
   /** Durably saves a ceiling and a hybrid time. */
-  static void save(StorageEngine engine, Table meta, long ceiling, long time) {
+  public static void save(StorageEngine engine, Table meta, long ceiling, long time) {
     ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(ceiling).putLong(time);
     engine.put(meta, KEY, MetaRecord.seal(KEY, fields), StoreLayout.strongest(engine));
   }
