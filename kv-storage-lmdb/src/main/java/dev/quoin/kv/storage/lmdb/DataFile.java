@@ -33,6 +33,9 @@ final class DataFile {
    * <p>A valid file can end before LMDB's last page if a transaction allocated and then freed the
    * final pages. Only in that case does this method walk the trees and then extend a writable file.
    *
+   * <p>A writable file is cut after the last page. Earlier releases could make it as long as the
+   * map, and {@link DiskSpaceGuard} would count that hole as allocated space.
+   *
    * @throws KvException DAMAGED if the file is missing, truncated or corrupt
    */
   void check(boolean readOnly) throws IOException {
@@ -48,6 +51,8 @@ final class DataFile {
           file.resize(meta.fileBytes());
           file.sync();
         }
+      } else if (!readOnly && files.canChangeMappedFiles() && file.size() > meta.fileBytes()) {
+        file.resize(meta.fileBytes());
       }
     }
   }

@@ -2,12 +2,10 @@ package dev.quoin.kv.storage.lmdb;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.engine.EngineDisk;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -15,18 +13,11 @@ import java.util.function.Supplier;
  * rejected unless the free disk space and the unused pages of the data file together exceed the
  * headroom. If another process fills the disk, deletes use a {@link SpaceReserve}.
  *
- * <p>With {@code MDB_WRITEMAP} a full disk raises SIGBUS, so all writes also leave a margin free,
- * and rely only on a recent measurement. Only the writer may use this class, except for {@link
- * #disableHeadroom}.
+ * <p>Only the writer may use this class, except for {@link #disableHeadroom}.
  */
 final class DiskSpaceGuard {
-  private static final long WRITE_MAP_MARGIN_BYTES = 128L << 20;
-
-  /** Too short for another program to write as much as the margin. */
-  private static final long WRITE_MAP_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-  /** Creating a table dirties a few pages, and dropping one takes 8 bytes for each of its pages. */
-  private static final long TABLE_CHANGE_BYTES = 1 << 20;
+  /** The most that is written between two checks of the disk. */
+  private static final long MAX_CREDIT_BYTES = 32L << 20;
 
   private static final long MAX_HEADROOM_BYTES = 64L << 20;
 
@@ -44,10 +35,11 @@ final class DiskSpaceGuard {
 
   private final EngineDisk disk;
   private final Path directory;
-  private final Clock clock;
-  private final long margin;
 
-  /** Whether the file is as long as the map, so that its length says nothing about disk space. */
+  /**
+   * Whether the file is as long as the map, as on Windows, so that its length says nothing about
+   * disk space.
+   */
   private final boolean isSparse;
 
   private final Supplier<EngineStatistics> statistics;
@@ -56,14 +48,10 @@ final class DiskSpaceGuard {
   /** The bytes that may be written before the next check of the disk. */
   private long credit;
 
-  private long measuredNanos;
-
   DiskSpaceGuard(LmdbOptions options, EngineDisk disk, Supplier<EngineStatistics> statistics) {
     this.disk = disk;
     this.directory = options.directory;
-    this.clock = options.platform.clock();
-    this.margin = options.writeMap ? WRITE_MAP_MARGIN_BYTES : 0;
-    this.isSparse = options.writeMap || !options.platform.files().canChangeMappedFiles();
+    this.isSparse = !options.platform.files().canChangeMappedFiles();
     this.statistics = statistics;
   }
 
@@ -83,17 +71,11 @@ final class DiskSpaceGuard {
       onlyExpiries &= request.change().isExpiryChange() || !request.change().addsData();
     }
     credit -= bytes;
-    if (credit >= 0 && (margin == 0 || clock.nanos() - measuredNanos < WRITE_MAP_INTERVAL_NANOS)) {
+    if (credit >= 0) {
       return;
     }
     credit = 0;
-    measuredNanos = clock.nanos();
-    long spare = disk.usableBytes() - margin - bytes;
-    // Deletes may use half of the margin, so that a store that has reached it can be emptied.
-    long missing = -spare - (adds ? 0 : margin / 2);
-    if (margin > 0 && missing > 0) {
-      throw noSpace(missing);
-    }
+    long spare = disk.usableBytes() - bytes;
     long headroom = keepsHeadroom ? MAX_HEADROOM_BYTES : 0;
     if (keepsHeadroom && spare <= 2 * MAX_HEADROOM_BYTES) {
       EngineStatistics pages = statistics.get();
@@ -110,17 +92,7 @@ final class DiskSpaceGuard {
     if (surplus >= 0) {
       disk.restoreReserve();
     }
-    credit = Math.min(surplus, WRITE_MAP_MARGIN_BYTES) / 4;
-  }
-
-  /** Throws NO_SPACE if creating or dropping a table might raise SIGBUS. */
-  void checkTableChange() {
-    if (margin > 0) {
-      long missing = TABLE_CHANGE_BYTES + statistics.get().diskBytes() / 512 - disk.usableBytes();
-      if (missing > 0) {
-        throw noSpace(missing);
-      }
-    }
+    credit = Math.min(surplus / 4, MAX_CREDIT_BYTES);
   }
 
   /** Releases a portion of the reserve, and returns false if none is left. */
@@ -131,7 +103,7 @@ final class DiskSpaceGuard {
 
   /** Returns whether growing the file might use up the headroom. */
   boolean isShort() {
-    return disk.usableBytes() - margin < MAX_HEADROOM_BYTES;
+    return disk.usableBytes() < MAX_HEADROOM_BYTES;
   }
 
   boolean isNearlyFull() {

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 
 /**
  * Opens an {@link LmdbEngine} from named settings, which correspond to the methods of {@link
- * LmdbOptions.Builder}: {@code crash-safety} (power-loss, process-end), {@code write-map}, {@code
- * read-ahead} and {@code read-only} (true, false), {@code sync-interval-millis}, {@code map-bytes},
- * {@code max-readers}, {@code max-tables}, {@code reader-wait-millis} and {@code long-read-millis}.
+ * LmdbOptions.Builder}: {@code crash-safety} (power-loss, process-end), {@code read-ahead} and
+ * {@code read-only} (true, false), {@code sync-interval-millis}, {@code map-bytes}, {@code
+ * max-readers}, {@code max-tables}, {@code reader-wait-millis} and {@code long-read-millis}.
  */
 public final class LmdbEngineFactory implements StorageEngineFactory {
   private final LmdbOptions base;

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Options for opening an {@link LmdbEngine}. Immutable. */
 public final class LmdbOptions {
-  /** Smaller than the usual default, because a writable map extends the file to the map's size. */
-  private static final long DEFAULT_WRITE_MAP_BYTES = 1L << 30;
-
   private static final long MIN_MAP_BYTES = 64 << 10;
 
   /** Small enough to be doubled twice without overflow. */
@@ -26,7 +23,6 @@ public final class LmdbOptions {
           "crash-safety",
           Map.of("power-loss", CrashSafety.POWER_LOSS, "process-end", CrashSafety.PROCESS_END),
           CrashSafety.POWER_LOSS);
-  private static final Setting<Boolean> WRITE_MAP = Setting.flag("write-map", false);
   private static final Setting<Boolean> READ_AHEAD = Setting.flag("read-ahead", true);
   private static final Setting<Long> MAP_BYTES =
       Setting.size("map-bytes", 64L << 30)
@@ -45,7 +41,6 @@ public final class LmdbOptions {
           Setting.READ_ONLY,
           Setting.SYNC_INTERVAL,
           CRASH_SAFETY,
-          WRITE_MAP,
           READ_AHEAD,
           MAP_BYTES,
           MAX_READERS,
@@ -58,7 +53,6 @@ public final class LmdbOptions {
   final Platform platform;
   final StorageListener listener;
   final CrashSafety crashSafety;
-  final boolean writeMap;
 
   /** Null if it depends on the size of the store. */
   final @Nullable Boolean readAhead;
@@ -84,9 +78,7 @@ public final class LmdbOptions {
     maxTables = values.get(MAX_TABLES);
     readerWait = values.get(READER_WAIT);
     longRead = values.get(LONG_READ);
-    writeMap = values.get(WRITE_MAP) && !readOnly;
-    mapBytes =
-        writeMap && !values.isSet(MAP_BYTES) ? DEFAULT_WRITE_MAP_BYTES : values.get(MAP_BYTES);
+    mapBytes = values.get(MAP_BYTES);
   }
 
   /** Returns default options for an engine in {@code directory}, which is created if missing. */
@@ -138,16 +130,6 @@ public final class LmdbOptions {
     }
 
     /**
-     * Sets whether LMDB writes pages through the memory map instead of with system calls ({@code
-     * MDB_WRITEMAP}). With {@link CrashSafety#POWER_LOSS}, puts are then slower. A full disk would
-     * crash the process, so the engine rejects writes while less than 128 MiB is free. That does
-     * not protect against a program that takes all this space at once. Default: false.
-     */
-    public Builder writeMap(boolean value) {
-      return with(WRITE_MAP, value);
-    }
-
-    /**
      * Sets whether the operating system reads ahead. By default, it does so while the stores of
      * this process fit in memory. Beyond that, only sequential reads and large values are read
      * ahead.
@@ -159,7 +141,7 @@ public final class LmdbOptions {
     /**
      * Sets the initial size of the memory map, at least 64 KiB. The map reserves address space
      * only, not memory or disk space. When the data outgrows it, the map doubles and all calls
-     * pause briefly. Default: 64 GiB, or 1 GiB with {@link #writeMap}.
+     * pause briefly. Default: 64 GiB.
      */
     public Builder mapBytes(long value) {
       return with(MAP_BYTES, value);

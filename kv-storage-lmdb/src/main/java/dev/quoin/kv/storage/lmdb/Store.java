@@ -157,9 +157,6 @@ final class Store {
       flags.add(EnvFlags.MDB_RDONLY_ENV);
       flags.add(EnvFlags.MDB_NOLOCK);
     }
-    if (options.writeMap) {
-      flags.add(EnvFlags.MDB_WRITEMAP);
-    }
     if (Boolean.FALSE.equals(options.readAhead)) {
       flags.add(EnvFlags.MDB_NORDAHEAD);
     }
@@ -250,7 +247,6 @@ final class Store {
 
   /** Creates or drops a table, and syncs if syncing is enabled. Only the writer may call this. */
   void changeTables(Runnable change, boolean essential) {
-    space.checkTableChange();
     committer.makeRoomFor(change, essential);
     if (syncs()) {
       committer.sync(0);

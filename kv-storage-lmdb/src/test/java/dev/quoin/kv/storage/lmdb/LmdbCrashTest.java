@@ -22,18 +22,13 @@ class LmdbCrashTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @CsvSource({
-    "POWER_LOSS, SYNC, false, 200",
-    "POWER_LOSS, BUFFERED, false, 200",
-    "PROCESS_END, BUFFERED, false, 5000",
-    "PROCESS_END, BUFFERED, true, 5000"
-  })
-  void acknowledgedWritesSurviveAProcessKill(
-      CrashSafety safety, Durability durability, boolean writeMap, int atLeast) throws Exception {
+  @CsvSource({"POWER_LOSS, SYNC, 200", "POWER_LOSS, BUFFERED, 200", "PROCESS_END, BUFFERED, 5000"})
+  void acknowledgedWritesSurviveAProcessKill(CrashSafety safety, Durability durability, int atLeast)
+      throws Exception {
     long acknowledged =
-        new TestJvm(List.of(), Child.class, directory, safety, durability, writeMap)
+        new TestJvm(List.of(), Child.class, directory, safety, durability)
             .runUntilKilled(number -> number == atLeast, TestJvm.KILLED);
-    try (LmdbEngine engine = LmdbEngine.open(options(directory, safety, writeMap))) {
+    try (LmdbEngine engine = LmdbEngine.open(options(directory, safety))) {
       engine.verify();
       Table table = engine.table("t");
       int stored = EngineFixture.count(engine, table);
@@ -44,19 +39,15 @@ class LmdbCrashTest {
     }
   }
 
-  private static LmdbOptions options(Path directory, CrashSafety safety, boolean writeMap) {
-    return LmdbOptions.builder(directory).crashSafety(safety).writeMap(writeMap).build();
+  private static LmdbOptions options(Path directory, CrashSafety safety) {
+    return LmdbOptions.builder(directory).crashSafety(safety).build();
   }
 
   /** Writes until it is killed, and prints the number of each acknowledged write. */
   static final class Child {
     public static void main(String[] arguments) {
       LmdbEngine engine =
-          LmdbEngine.open(
-              options(
-                  Path.of(arguments[0]),
-                  CrashSafety.valueOf(arguments[1]),
-                  Boolean.parseBoolean(arguments[3])));
+          LmdbEngine.open(options(Path.of(arguments[0]), CrashSafety.valueOf(arguments[1])));
       Durability durability = Durability.valueOf(arguments[2]);
       Table table = engine.table("t");
       for (int i = 0; ; i++) {

@@ -15,7 +15,7 @@ class LmdbEngineTckTest extends StorageEngineTck {
   protected List<Map<String, String>> badSettings() {
     return List.of(
         Map.of("crash-safety", "none"),
-        Map.of("write-map", "yes"),
+        Map.of("read-ahead", "yes"),
         Map.of("map-bytes", "big"),
         Map.of("map-bytes", "1"),
         Map.of("max-readers", "0"),

@@ -21,8 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lmdbjava.Meta;
 
 class LmdbMapGrowthTest {
@@ -43,11 +41,9 @@ class LmdbMapGrowthTest {
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void snapshotAndItsCursorSurviveAResizedMap(boolean writeMap) {
-    LmdbOptions options =
-        LmdbOptions.builder(directory).mapBytes(1 << 20).writeMap(writeMap).build();
+  @Test
+  void snapshotAndItsCursorSurviveAResizedMap() {
+    LmdbOptions options = LmdbOptions.builder(directory).mapBytes(1 << 20).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {
       Table table = engine.table("t");
       for (int i = 0; i < 10; i++) {
@@ -67,14 +63,12 @@ class LmdbMapGrowthTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @Test
   @Tag("integration")
-  void memoryMapGrowsDuringConcurrentReadsWritesAndOpenCursors(boolean writeMap) throws Exception {
+  void memoryMapGrowsDuringConcurrentReadsWritesAndOpenCursors() throws Exception {
     LmdbOptions options =
         LmdbOptions.builder(directory)
             .mapBytes(1 << 20)
-            .writeMap(writeMap)
             .crashSafety(CrashSafety.PROCESS_END)
             .build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {

@@ -6,20 +6,18 @@ import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.internal.PrivateDisk;
 import dev.quoin.kv.tck.internal.TestJvm;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +33,7 @@ class LmdbMappedPagesTest {
   enum Scenario {
     READ,
     CREATE,
-    WRITE_THROUGH_THE_MAP,
+    FILL_SPARSE_DATA_FILE,
     OPEN_SPARSE_LOCK_FILE,
     OPEN_SPARSE_LOCK_FILE_WITHOUT_RESERVE,
     OPEN_READ_ONLY
@@ -49,9 +47,7 @@ class LmdbMappedPagesTest {
   void processSurvivesADiskThatAnotherProgramHasFilled(Scenario scenario) throws Exception {
     List<String> flags =
         List.of("-XX:-CreateCoredumpOnCrash", "-XX:ErrorFile=" + scratch.resolve("crash.log"));
-    new TestJvm(flags, Child.class, disk, scenario)
-        .withDisk(disk, (scenario == Scenario.WRITE_THROUGH_THE_MAP ? 160 : 16) << 20)
-        .run(0);
+    new TestJvm(flags, Child.class, disk, scenario).withDisk(disk, 16 << 20).run(0);
   }
 
   record Child(Path data, Path filler) {
@@ -59,7 +55,7 @@ class LmdbMappedPagesTest {
       Child child = new Child(Path.of(args[0], "data"), Path.of(args[0], "filler"));
       switch (Scenario.valueOf(args[1])) {
         case READ -> child.read();
-        case WRITE_THROUGH_THE_MAP -> child.writeThroughTheMap();
+        case FILL_SPARSE_DATA_FILE -> child.fillSparse();
         case CREATE -> child.create();
         case OPEN_SPARSE_LOCK_FILE -> child.openSparse(true);
         case OPEN_SPARSE_LOCK_FILE_WITHOUT_RESERVE -> child.openSparse(false);
@@ -75,24 +71,28 @@ class LmdbMappedPagesTest {
       }
     }
 
-    private void writeThroughTheMap() throws IOException {
-      FakeClock clock = new FakeClock();
-      LmdbOptions.Builder options =
-          options().writeMap(true).platform(Platform.system().withClock(clock));
-      try (LmdbEngine engine = LmdbEngine.open(options.build())) {
-        Table table = putOne(engine);
-        Runnable put = () -> engine.put(table, key(1), value(1, 100_000), Durability.BUFFERED);
-        fill();
-        clock.advance(Duration.ofMillis(10));
-
-        assertFails(ErrorCode.NO_SPACE, put::run);
-        assertFails(ErrorCode.NO_SPACE, put::run);
-        assertFails(ErrorCode.NO_SPACE, () -> engine.table("other"));
-        assertFails(ErrorCode.NO_SPACE, () -> engine.dropTable(table));
-        assertReaders(engine, 1);
-        Files.delete(filler);
-        put.run();
-        engine.dropTable(engine.table("other"));
+    /** With the setting {@code write-map}, earlier releases made the file as long as the map. */
+    private void fillSparse() throws IOException {
+      createStore();
+      try (RandomAccessFile file =
+          new RandomAccessFile(data.resolve(DataFile.NAME).toFile(), "rw")) {
+        file.setLength(1L << 30);
+      }
+      try (LmdbEngine engine = LmdbEngine.open(options().build())) {
+        assertThat(Files.size(data.resolve(DataFile.NAME))).isLessThan(1 << 20);
+        Table table = engine.table("filled");
+        AtomicInteger count = new AtomicInteger();
+        assertFails(
+            ErrorCode.NO_SPACE,
+            () -> {
+              for (; count.get() < 10_000; count.incrementAndGet()) {
+                engine.put(table, key(count.get()), value(0, 10_000), Durability.BUFFERED);
+              }
+            });
+        assertThat(count.get()).isGreaterThan(500);
+        for (int i = 0; i < count.get(); i++) {
+          engine.delete(table, key(i), Durability.BUFFERED);
+        }
       }
     }
 

@@ -138,7 +138,7 @@ public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--set",
       paramLabel = "ENGINE.NAME=VALUE",
-      description = "An engine setting, such as lmdb.write-map=true. May be repeated.")
+      description = "An engine setting, such as lmdb.read-ahead=false. May be repeated.")
   Map<String, String> engineSettings = new LinkedHashMap<>();
 
   @Option(

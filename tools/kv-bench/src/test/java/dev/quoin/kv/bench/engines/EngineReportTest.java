@@ -177,17 +177,17 @@ class EngineReportTest {
     add(
         "lmdb",
         Row.PUT,
-        Result.EMPTY.with(Metric.RATE, 50_000).with(Map.of(Label.CAVEAT, "write-map=true")));
+        Result.EMPTY.with(Metric.RATE, 50_000).with(Map.of(Label.CAVEAT, "read-ahead=false")));
     rate(Floors.NAME, Row.PWRITE, 100_000);
 
     assertThat(report().report(EngineReport.WIDE).toString())
         .containsPattern("put +BUFFERED +lmdb\\* +50.0K +0.50x")
-        .contains("* lmdb: write-map=true.");
+        .contains("* lmdb: read-ahead=false.");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "write-map=true, true",
+    "read-ahead=false, true",
     "crash-safety=power-loss, true",
     "crash-safety=process-end, false"
   })
