@@ -76,6 +76,10 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-storage-mmap</artifactId>
       <scope>test</scope>

@@ -12,6 +12,7 @@ module dev.quoin.kv.server {
   requires java.naming;
   requires java.net.http;
   requires jdk.management;
+  requires org.apache.commons.io;
   requires org.jose4j;
   requires typesafe.config;
   requires transitive com.google.guice;

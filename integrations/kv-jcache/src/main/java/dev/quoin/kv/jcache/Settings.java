@@ -1,9 +1,9 @@
 package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.internal.text.ByteOrderMark;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.opener.StoreOpener;
+import dev.quoin.kv.opener.TextFile;
 import dev.quoin.kv.opener.serialization.SerializationCodec;
 import dev.quoin.kv.spi.internal.Units;
 import java.io.IOException;
@@ -71,7 +71,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
         throw new CacheException("Cannot find " + uri + " on the class path");
       }
       Properties file = new Properties();
-      file.load(new StringReader(ByteOrderMark.decode(in.readAllBytes())));
+      file.load(new StringReader(TextFile.decode(in.readAllBytes())));
       return file;
     } catch (IOException | IllegalArgumentException e) {
       throw new CacheException("Cannot read the cache settings in " + uri + ": " + e, e);

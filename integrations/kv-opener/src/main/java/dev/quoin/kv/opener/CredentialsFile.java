@@ -2,7 +2,6 @@ package dev.quoin.kv.opener;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.text.ByteOrderMark;
 import dev.quoin.kv.internal.wire.FallbackSupplier;
 import dev.quoin.kv.spi.transport.Credentials;
 import java.io.IOException;
@@ -82,7 +81,7 @@ public final class CredentialsFile implements FallbackSupplier<Credentials> {
    * Returns the first line of {@code source}, or throws {@code INVALID_ARGUMENT} if it is empty.
    */
   public static String firstLine(InputStream in, String source) throws IOException {
-    return requireSecret(ByteOrderMark.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0], source);
+    return requireSecret(TextFile.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0], source);
   }
 
   private static String requireSecret(String line, String source) {

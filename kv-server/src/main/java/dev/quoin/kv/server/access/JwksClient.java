@@ -3,8 +3,8 @@ package dev.quoin.kv.server.access;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.concurrent.Futures;
-import dev.quoin.kv.internal.text.ByteOrderMark;
 import dev.quoin.kv.server.config.JwksConfig;
+import dev.quoin.kv.server.config.TextFile;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
@@ -62,7 +62,7 @@ final class JwksClient {
       throw new IOException("HTTP " + status + "; " + advice(status));
     }
     try {
-      return TokenKeys.published(ByteOrderMark.decode(body.toByteArray()));
+      return TokenKeys.published(TextFile.decode(body.toByteArray()));
     } catch (JoseException | RuntimeException e) {
       throw new IOException(
           "the response is not a JWKS; for an OpenID provider, use the jwks_uri in its"
@@ -134,7 +134,7 @@ final class JwksClient {
     String setting = "quoin.security.tokens.jwks.bearer-file: ";
     String token;
     try {
-      token = ByteOrderMark.decode(files.readAll(file)).strip();
+      token = TextFile.decode(files.readAll(file)).strip();
     } catch (IOException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, setting + "cannot read " + file + ": " + e, e);

@@ -2,7 +2,7 @@ package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.text.ByteOrderMark;
+import dev.quoin.kv.server.config.TextFile;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -64,7 +64,7 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
   static TokenKeys readAllowingNone(Path file, FileStore files) {
     String content;
     try {
-      content = ByteOrderMark.decode(files.readAll(file));
+      content = TextFile.decode(files.readAll(file));
     } catch (NoSuchFileException e) {
       content = "";
     } catch (IOException e) {

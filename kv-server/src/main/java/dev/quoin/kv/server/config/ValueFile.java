@@ -3,7 +3,6 @@ package dev.quoin.kv.server.config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.text.ByteOrderMark;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -75,7 +74,7 @@ record ValueFile(String variable, String file, String setting) {
   }
 
   private String decode(byte[] bytes) {
-    String text = ByteOrderMark.decode(bytes);
+    String text = TextFile.decode(bytes);
     if (text.indexOf('\uFFFD') >= 0 || text.indexOf('\0') >= 0) {
       throw invalid(file + " has an unknown encoding; save it as UTF-8");
     }

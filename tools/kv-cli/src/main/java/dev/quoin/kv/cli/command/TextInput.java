@@ -2,15 +2,22 @@ package dev.quoin.kv.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quoin.kv.internal.text.ByteOrderMark;
+import dev.quoin.kv.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
+import java.nio.charset.Charset;
+import java.util.stream.Stream;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 import org.apache.commons.io.input.ReaderInputStream;
 
 /** Opens text input according to its byte-order mark. */
 public final class TextInput {
+  private static final ByteOrderMark[] MARKS = {
+    ByteOrderMark.UTF_8, ByteOrderMark.UTF_16BE, ByteOrderMark.UTF_16LE
+  };
+
   private TextInput() {}
 
   /**
@@ -18,15 +25,19 @@ public final class TextInput {
    * malformed UTF-16 throws a {@link java.nio.charset.CharacterCodingException}.
    */
   public static InputStream utf8(InputStream in) throws IOException {
-    PushbackInputStream file = new PushbackInputStream(in, ByteOrderMark.MAX_BYTES);
-    byte[] start = file.readNBytes(ByteOrderMark.MAX_BYTES);
-    ByteOrderMark mark = ByteOrderMark.of(start);
-    file.unread(start, mark.length(), start.length - mark.length());
-    return mark.charset().equals(UTF_8)
+    BOMInputStream file =
+        BOMInputStream.builder().setInputStream(in).setByteOrderMarks(MARKS).get();
+    Charset charset = file.hasBOM() ? Charset.forName(file.getBOMCharsetName()) : UTF_8;
+    return charset.equals(UTF_8)
         ? file
         : ReaderInputStream.builder()
-            .setReader(new InputStreamReader(file, mark.charset().newDecoder()))
+            .setReader(new InputStreamReader(file, charset.newDecoder()))
             .setCharset(UTF_8)
             .get();
+  }
+
+  /** Returns whether {@link #utf8} would take the start of some bytes for a mark. */
+  public static boolean startsWithMark(Bytes bytes) {
+    return Stream.of(MARKS).anyMatch(mark -> bytes.startsWith(Bytes.copyOf(mark.getBytes())));
   }
 }

@@ -6,8 +6,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.cli.command.TextInput;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.internal.text.ByteOrderMark;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
@@ -102,8 +102,7 @@ final class RecordWriter {
    */
   private void writeMarker(FileRecord record) throws IOException {
     Bytes value = record.value();
-    boolean looksLikeBom =
-        !begun && ByteOrderMark.of(record.key().toByteArray()) != ByteOrderMark.NONE;
+    boolean looksLikeBom = !begun && TextInput.startsWithMark(record.key());
     boolean looksLikeHeader = header.isTakenBy(record);
     boolean endsInCarriageReturn =
         !carriageReturnMarked && !value.isEmpty() && value.byteAt(value.length() - 1) == '\r';

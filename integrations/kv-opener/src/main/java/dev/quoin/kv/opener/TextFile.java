@@ -1,0 +1,29 @@
+package dev.quoin.kv.opener;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.input.BOMInputStream;
+
+/** Reads text that is UTF-8, or has a byte-order mark, as editors on Windows save it. */
+public final class TextFile {
+  private TextFile() {}
+
+  /** Decodes a whole file, without its mark. Malformed input becomes U+FFFD. */
+  @SuppressWarnings(
+      "deprecation") // An application may bring Commons IO 2.11, which has no builder.
+  public static String decode(byte[] file) {
+    try (BOMInputStream in =
+        new BOMInputStream(
+            new ByteArrayInputStream(file),
+            ByteOrderMark.UTF_8,
+            ByteOrderMark.UTF_16BE,
+            ByteOrderMark.UTF_16LE)) {
+      return IOUtils.toString(in, in.hasBOM() ? in.getBOMCharsetName() : "UTF-8");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
