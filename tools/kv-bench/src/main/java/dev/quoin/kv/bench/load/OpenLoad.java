@@ -36,9 +36,7 @@ public final class OpenLoad implements Pacer.Target {
   private final AtomicReference<@Nullable String> firstProblem = new AtomicReference<>();
 
   // Accessed only by the sending thread.
-  private final Histogram lateness = new Histogram(MAX_LATENCY_NANOS, 3);
   private long dropped;
-  private long missed;
 
   /** Creates a load over the first {@code keys} keys. The seed determines their order. */
   public OpenLoad(Caller caller, int keys, Clock clock, int limit, long fromNanos, long seed) {
@@ -55,22 +53,14 @@ public final class OpenLoad implements Pacer.Target {
   }
 
   @Override
-  public void due(long dueNanos, long nowNanos) {
+  public void due(long dueNanos) {
     boolean counted = dueNanos - fromNanos >= 0;
     if (inFlight.get() >= limit) {
       dropped += counted ? 1 : 0;
       return;
     }
     inFlight.incrementAndGet();
-    if (counted) {
-      lateness.recordValue(clamp(nowNanos - dueNanos));
-    }
     caller.call(random.nextInt(keys), new PendingRequest(dueNanos, counted));
-  }
-
-  @Override
-  public void missed(long dueNanos) {
-    missed += dueNanos - fromNanos >= 0 ? 1 : 0;
   }
 
   private static long clamp(long nanos) {
@@ -92,11 +82,6 @@ public final class OpenLoad implements Pacer.Target {
     return refused;
   }
 
-  /** Returns the delay between the scheduled and the actual send time of each request sent. */
-  public Histogram lateness() {
-    return lateness;
-  }
-
   /** Returns the number of requests that failed with an error other than {@code OVERLOADED}. */
   public long failed() {
     return failed.get();
@@ -110,11 +95,6 @@ public final class OpenLoad implements Pacer.Target {
   /** Returns the number of requests not sent because too many were in flight. */
   public long dropped() {
     return dropped;
-  }
-
-  /** Returns the number of requests not sent because the load generator fell behind schedule. */
-  public long missed() {
-    return missed;
   }
 
   /** Waits up to 30 seconds for all in-flight requests to complete. */

@@ -8,8 +8,6 @@ public enum Operation {
   GET,
   /** Writes one value. */
   SET,
-  /** Writes many small values atomically. Cheap to send, but expensive for the server. */
-  BATCH,
   /** Sends a value to a baseline echo server, which sends it back. */
   ECHO;
 

@@ -5,20 +5,13 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Triggers requests at their scheduled times, regardless of earlier responses. After a delay it
- * sends overdue requests immediately, but by default skips those that are more than {@link
- * #MAX_DELAY_NANOS} late.
+ * sends overdue requests immediately.
  */
 public final class Pacer {
-  /** The maximum delay with which a request is still sent. */
-  public static final long MAX_DELAY_NANOS = 100_000_000;
-
   /** Receives the scheduled requests. */
   public interface Target {
     /** Sends the request that was scheduled for {@code dueNanos}, without blocking. */
-    void due(long dueNanos, long nowNanos);
-
-    /** Called for a request that is skipped because it is too late. */
-    void missed(long dueNanos);
+    void due(long dueNanos);
   }
 
   /** Waits between requests. Tests substitute a fake. */
@@ -29,22 +22,15 @@ public final class Pacer {
 
   private final Clock clock;
   private final Pause pause;
-  private final long maxDelayNanos;
 
-  Pacer(Clock clock, Pause pause, long maxDelayNanos) {
-    this.maxDelayNanos = maxDelayNanos;
+  Pacer(Clock clock, Pause pause) {
     this.clock = clock;
     this.pause = pause;
   }
 
-  /** Returns a real-time pacer that skips requests more than {@link #MAX_DELAY_NANOS} late. */
+  /** Returns a real-time pacer. */
   public static Pacer of(Clock clock) {
-    return new Pacer(clock, LockSupport::parkNanos, MAX_DELAY_NANOS);
-  }
-
-  /** Returns a real-time pacer that sends every request, however late. */
-  public static Pacer neverSkipping(Clock clock) {
-    return new Pacer(clock, LockSupport::parkNanos, Long.MAX_VALUE);
+    return new Pacer(clock, LockSupport::parkNanos);
   }
 
   /** Triggers every arrival before {@code endNanos}, and blocks until the last one. */
@@ -55,11 +41,7 @@ public final class Pacer {
       if (due - now > 0) {
         pause.nanos(due - now);
       } else {
-        if (now - due > maxDelayNanos) {
-          target.missed(due);
-        } else {
-          target.due(due, now);
-        }
+        target.due(due);
         due = startNanos + arrivals.next();
       }
     }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.bench.load;
 
-import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -11,16 +10,9 @@ import java.util.Random;
  * and digits, so no protocol has to escape them.
  */
 public final class Payload {
-  /** The number of writes in a batch. */
-  public static final int BATCH_WRITES = 64;
-
-  /** The value size in a batch, which is small so that batches are cheap to send. */
-  public static final int BATCH_VALUE_BYTES = 16;
-
   /** The number of different values, which the keys take in turn. */
   public static final int VALUES = 64;
 
-  private static final int BATCHES = 256;
   private static final String LETTERS =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
 
@@ -28,7 +20,6 @@ public final class Payload {
   private final Bytes[] keyBytes;
   private final byte[][] values = new byte[VALUES][];
   private final Bytes[] valueBytes = new Bytes[VALUES];
-  private final Batch[] batches = new Batch[BATCHES];
   private final int valueLength;
 
   /** Generates the keys and fixed-size values. The result is determined by the arguments. */
@@ -48,21 +39,6 @@ public final class Payload {
       }
       valueBytes[i] = Bytes.copyOf(values[i]);
     }
-    for (int i = 0; i < BATCHES; i++) {
-      batches[i] = batch(i, random);
-    }
-  }
-
-  /** Builds a batch. It uses separate keys, so that the regular keys keep values of one size. */
-  private static Batch batch(int number, Random random) {
-    Batch.Builder batch = Batch.builder();
-    byte[] value = new byte[BATCH_VALUE_BYTES];
-    for (int i = 0; i < BATCH_WRITES; i++) {
-      random.nextBytes(value);
-      String key = String.format(Locale.ROOT, "batch:%010d", number * BATCH_WRITES + i);
-      batch.put(Bytes.utf8(key), Bytes.copyOf(value));
-    }
-    return batch.build();
   }
 
   public int keyCount() {
@@ -100,10 +76,5 @@ public final class Payload {
 
   public Bytes valueBytes(int index) {
     return valueBytes[index % VALUES];
-  }
-
-  /** Returns one of the pregenerated batches. */
-  public Batch batch(int index) {
-    return batches[index % BATCHES];
   }
 }

@@ -48,38 +48,7 @@ public enum Metric {
   /** The heap in use after a garbage collection. */
   HEAP("heapBytes", "heap MiB", Unit.MIB),
   /** The resident memory outside the heap, excluding the page cache. */
-  NATIVE("nativeBytes", "native MiB", Unit.MIB),
-
-  // Idle connections.
-  /** The mean throughput before and after the idle connections were open. */
-  ALONE("opsPerSecondAlone", "ops/s without", Unit.COUNT),
-  BESIDE("opsPerSecondBeside", "ops/s with", Unit.COUNT),
-  BESIDE_RATIO("besideRatio", "ratio", Unit.RATIO),
-  /** The server's memory per idle connection, excluding kernel buffers. */
-  BYTES_EACH("bytesEach", "server B/conn", Unit.COUNT),
-
-  // Open loops. Latencies count from a request's scheduled time.
-  /** The pipeline depth with which a closed loop reached the server's capacity. */
-  BEST_PIPELINE("bestPipeline", "pipe", Unit.PLAIN),
-  SCHEDULED("wantedPerSecond", "scheduled/s", Unit.COUNT),
-  OFFERED("offeredPerSecond", "offered/s", Unit.COUNT),
-  ACCEPTED("acceptedPerSecond", "accepted/s", Unit.COUNT),
-  /** The requests rejected with {@code OVERLOADED}. */
-  REFUSED("refusedPerSecond", "refused/s", Unit.COUNT),
-  REFUSED_P50("refusedP50Micros", "p50 µs", Unit.PLAIN),
-  REFUSED_P99("refusedP99Micros", "p99", Unit.PLAIN),
-  /** The p99 delay between the scheduled and the actual send time. */
-  LATE_P99("lateP99Micros", "late p99", Unit.PLAIN),
-  /** The requests that failed with an error other than {@code OVERLOADED}. */
-  FAILED("failed", "failed", Unit.TOTAL),
-  /** The requests not sent because too many were in flight. */
-  DROPPED("dropped", "dropped", Unit.TOTAL),
-  /** The requests not sent because the load generator fell behind. */
-  MISSED("missed", "missed", Unit.TOTAL),
-  SERVER_CORES("serverCores", "server cores", Unit.PLAIN),
-  CLIENT_CORES("clientCores", "client cores", Unit.PLAIN),
-  /** The server's resident anonymous memory, including the whole heap. */
-  ANONYMOUS("anonymousBytes", "RSS MiB", Unit.MIB);
+  NATIVE("nativeBytes", "native MiB", Unit.MIB);
 
   /** How a metric is shown. */
   public enum Unit {

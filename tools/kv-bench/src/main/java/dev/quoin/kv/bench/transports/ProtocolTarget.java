@@ -8,21 +8,18 @@ import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A server, accessed through one protocol.
  *
- * @param name the protocol, or the name of an echo baseline or of Redis
- * @param operations the operations to measure
+ * @param name the protocol, or the name of the echo baseline or of Redis
  */
 public record ProtocolTarget(
     String name,
     String engine,
     String model,
-    List<Operation> operations,
     Connector connector,
     RunningServer server,
     Endpoint endpoint)
@@ -30,15 +27,19 @@ public record ProtocolTarget(
   /** The placeholder for an engine or execution model that is not applicable. */
   static final String NONE = "—";
 
-  /** Starts a plain Netty echo server, the baseline for a round trip. The caller must close it. */
+  /**
+   * Starts a plain Netty echo server, the cluster benchmark's baseline for a round trip. The caller
+   * must close it.
+   */
   public static ProtocolTarget echo(String heap, Path log) throws IOException {
     ServerProcess server = ServerProcess.start(heap, log, "netty-echo");
-    return echo("netty-echo", new TextConnector(new EchoFormat(), 1), server);
-  }
-
-  static ProtocolTarget echo(String name, Connector connector, ServerProcess server) {
     return new ProtocolTarget(
-        name, NONE, NONE, List.of(Operation.ECHO), connector, server, server.endpoint("main"));
+        "netty-echo",
+        NONE,
+        NONE,
+        new TextConnector(new EchoFormat(), 1),
+        server,
+        server.endpoint("main"));
   }
 
   /** Labels a result that was measured on this target. */

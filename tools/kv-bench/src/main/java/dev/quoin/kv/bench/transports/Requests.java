@@ -20,7 +20,6 @@ record Requests(Payload payload, Operation operation) {
               payload.keyBytes(key),
               payload.valueBytes(key),
               PutOptions.ALWAYS);
-      case BATCH -> new Request.Batch(Kv.DEFAULT_KEYSPACE, payload.batch(key));
       case ECHO -> throw new IllegalArgumentException("nodes do not support the echo operation");
     };
   }

@@ -59,34 +59,6 @@ final class ServerProcess implements RunningServer {
     return child.process().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
-  /**
-   * Returns the heap usage after a garbage collection plus the resident anonymous memory, excluding
-   * kernel buffers. Only the difference between two calls is meaningful: the whole heap is
-   * pre-touched, so the second term changes only with off-heap memory.
-   */
-  double memoryBytes() throws IOException {
-    return send(ServerMain.HEAP) + anonymousBytes();
-  }
-
-  /** Returns the peak heap usage after garbage collections since the previous call. */
-  long heapPeakBytes() throws IOException {
-    return send(ServerMain.PEAK);
-  }
-
-  private long send(String query) throws IOException {
-    child.writeLine(query);
-    String reply = child.readLine();
-    if (reply == null) {
-      throw new IOException("the server process has exited");
-    }
-    return Long.parseLong(reply);
-  }
-
-  /** Returns the resident anonymous memory in bytes, including the whole heap. */
-  double anonymousBytes() throws IOException {
-    return ChildProcess.anonymousBytes(child.process().pid());
-  }
-
   @Override
   public void close() {
     // SIGTERM lets the JVM delete the native libraries that it has unpacked.

@@ -26,11 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The servers under test, with the keys written. Closing stops them and their clients. */
 final class Servers implements AutoCloseable {
-  /** Connections to allow beyond the idle ones, for the measured load and for writing keys. */
-  private static final int SPARE_CONNECTIONS = 1024;
-
-  private static final int DEFAULT_MAX_CONNECTIONS = 16_384;
-
   private final TransportsCommand options;
   private final Path directory;
   private final Runner runner;
@@ -64,17 +59,8 @@ final class Servers implements AutoCloseable {
           servers.node(engine, model);
         }
       }
-      if (options.overload > 0) {
-        return servers;
-      }
       if (redis != null) {
         servers.redis(redis);
-      }
-      if (options.floors) {
-        servers.floor("netty-echo");
-        if (options.protocols.contains(GrpcTransport.NAME)) {
-          servers.floor("grpc-echo");
-        }
       }
       return servers;
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -98,7 +84,7 @@ final class Servers implements AutoCloseable {
             options.process.heap(), directory.resolve(name + ".log"), "node", config.toString());
     running.add(server);
     runner.fill(target(TransportComparison.NATIVE, engine, model, server));
-    for (String protocol : protocols()) {
+    for (String protocol : options.protocols) {
       targets.add(target(protocol, engine, model, server));
     }
   }
@@ -107,32 +93,16 @@ final class Servers implements AutoCloseable {
       String protocol, String engine, String model, ServerProcess server) {
     String listener = protocol.equals(GrpcTransport.NAME) ? "grpc" : "main";
     return new ProtocolTarget(
-        protocol,
-        engine,
-        model,
-        options.operations,
-        connector(protocol),
-        server,
-        server.endpoint(listener));
-  }
-
-  /** Returns the protocols to measure. An open loop needs one that has request IDs. */
-  private List<String> protocols() {
-    return options.overload == 0
-        ? options.protocols
-        : options.protocols.stream()
-            .filter(List.of(TransportComparison.NATIVE, GrpcTransport.NAME)::contains)
-            .toList();
+        protocol, engine, model, connector(protocol), server, server.endpoint(listener));
   }
 
   private String config(String engine, String model, Path store) {
-    int connections = Math.max(DEFAULT_MAX_CONNECTIONS, options.idle + SPARE_CONNECTIONS);
     return """
     quoin {
       store { engine = "%s", data = "%s"}
       listeners {
-        main { transport = netty, endpoint = "127.0.0.1:0", max-connections = %s }
-        grpc { transport = grpc, endpoint = "127.0.0.1:0", max-connections = %s }
+        main { transport = netty, endpoint = "127.0.0.1:0" }
+        grpc { transport = grpc, endpoint = "127.0.0.1:0" }
       }
       dispatch { model = "%s" }
       %s
@@ -141,10 +111,8 @@ final class Servers implements AutoCloseable {
         .formatted(
             engine,
             store.toString().replace("\\", "\\\\").replace("\"", "\\\""),
-            connections,
-            connections,
             model,
-            options.overload > 0 ? String.join("\n", options.settings) : admitAllSettings());
+            admitAllSettings());
   }
 
   /**
@@ -167,20 +135,11 @@ final class Servers implements AutoCloseable {
             TransportComparison.REDIS,
             ProtocolTarget.NONE,
             ProtocolTarget.NONE,
-            options.operations,
             connector(TransportComparison.RESP),
             server,
             server.endpoint());
     runner.fill(target);
     targets.add(target);
-  }
-
-  private void floor(String name) throws IOException {
-    progress.accept("starting " + name);
-    ServerProcess server =
-        ServerProcess.start(options.process.heap(), directory.resolve(name + ".log"), name);
-    running.add(server);
-    targets.add(ProtocolTarget.echo(name, connector(name), server));
   }
 
   private Connector connector(String name) {
@@ -200,8 +159,6 @@ final class Servers implements AutoCloseable {
               Platform.system().clock());
       case TransportComparison.RESP -> new TextConnector(new RespFormat(), threads);
       case TransportComparison.JSON -> new TextConnector(new JsonFormat(), threads);
-      case "netty-echo" -> new TextConnector(new EchoFormat(), threads);
-      case "grpc-echo" -> new GrpcEcho(threads);
       default -> throw new IllegalArgumentException("unknown protocol: " + name);
     };
   }

@@ -3,18 +3,16 @@ package dev.quoin.kv.bench.transports;
 import static dev.quoin.kv.bench.transports.ProtocolTarget.NONE;
 
 import dev.quoin.kv.bench.load.Operation;
-import dev.quoin.kv.bench.report.Numbers;
 import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.run.Label;
 import dev.quoin.kv.bench.run.Metric;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.bench.run.Rounds;
-import dev.quoin.kv.transport.grpc.GrpcTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Compares the protocols with each other, with Redis and with the echo baselines. */
+/** Compares the protocols with each other and with Redis. */
 final class TransportRatios {
   private final TransportsCommand options;
   private final Rounds rounds;
@@ -26,7 +24,7 @@ final class TransportRatios {
   }
 
   /** Returns the ratios for which both sides were run. */
-  static List<Ratio> of(TransportsCommand options, Rounds rounds, List<Overload> overloads) {
+  static List<Ratio> of(TransportsCommand options, Rounds rounds) {
     TransportRatios result = new TransportRatios(options, rounds);
     for (String engine : options.engines) {
       for (String model : options.models) {
@@ -35,10 +33,8 @@ final class TransportRatios {
             result.addLoad(engine, model, operation, pipeline);
           }
         }
-        result.addRoundTrip(engine, model);
       }
     }
-    overloads.forEach(result::addOverload);
     return result.ratios;
   }
 
@@ -60,32 +56,6 @@ final class TransportRatios {
           Ratio.of(
               load + "native / resp, server CPU time per op", Metric.SERVER_CPU, binary, resp));
     }
-    Result grpc = cell(GrpcTransport.NAME, engine, model, operation, connections, pipeline);
-    Result echo = cell("grpc-echo", NONE, NONE, Operation.ECHO, connections, pipeline);
-    if (grpc.ran() && echo.ran()) {
-      ratios.add(Ratio.of(load + "grpc / grpc-echo", Metric.RATE, grpc, echo));
-    }
-  }
-
-  private void addRoundTrip(String engine, String model) {
-    Result get = cell(TransportComparison.NATIVE, engine, model, Operation.GET, 1, 1);
-    Result echo = cell("netty-echo", NONE, NONE, Operation.ECHO, 1, 1);
-    if (get.ran() && echo.ran()) {
-      String name = engine + ", " + model + ", p50 of a single get: native / netty-echo";
-      ratios.add(Ratio.of(name, Metric.P50, get, echo));
-    }
-  }
-
-  private void addOverload(Overload result) {
-    addOverload(result, "accepted", result.overloaded().get(Metric.P99));
-    addOverload(result, "refused", result.overloaded().get(Metric.REFUSED_P99));
-  }
-
-  private void addOverload(Overload result, String kind, double p99) {
-    String name =
-        "%s, %s offered: p99 of %s requests / light load"
-            .formatted(result.name(), Numbers.ratio(result.offeredRatio()), kind);
-    ratios.add(Ratio.ofMicros(name, p99, result.unloaded().get(Metric.P99)));
   }
 
   private Result cell(

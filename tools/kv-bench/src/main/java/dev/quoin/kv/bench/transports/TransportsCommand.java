@@ -19,20 +19,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "transports",
     description = {
-      "Compares protocols, execution models and engines over sockets, against plain echo servers"
-          + " and optionally Redis.",
+      "Compares protocols, execution models and engines over sockets, and optionally Redis.",
       "Each server runs in a separate process on this machine, and this process generates the load."
     },
     footer =
         """
 
         Each connection runs a closed loop: it sends --pipeline requests, and waits
-        for all responses before it sends more. The node syncs its writes.
-
-        --overload runs an open loop with Poisson arrivals instead. Latency counts
-        from the time at which a request was scheduled, so it includes the time in
-        socket buffers. With the model event-loop, TCP flow control slows down clients
-        that wait for their responses, so none of their requests is rejected.\
+        for all responses before it sends more. The node syncs its writes.\
         """)
 public final class TransportsCommand extends BenchCommand {
   private static final List<String> ENGINES = List.of("mmap", "rocks", "lmdb");
@@ -65,7 +59,7 @@ public final class TransportsCommand extends BenchCommand {
   @Option(
       names = "--operations",
       split = ",",
-      description = "Operations: get, set, batch (only with --overload) or all (default: all).")
+      description = "Operations: get, set or all (default: all).")
   List<String> operationNames = List.of("all");
 
   @Option(
@@ -88,36 +82,6 @@ public final class TransportsCommand extends BenchCommand {
       description =
           "A running Redis server to compare with. Overwrites keys that start with 'key:'.")
   @Nullable String redis;
-
-  @Option(
-      names = "--idle",
-      description =
-          "Also measure the cost of this many idle native and resp connections (default: 0).")
-  int idle;
-
-  @Option(
-      names = "--overload",
-      paramLabel = "TIMES",
-      description =
-          "Run only the overload benchmark, which sends this multiple of the server's capacity over"
-              + " native and grpc (default: 0, off).")
-  double overload;
-
-  @Option(
-      names = "--set",
-      paramLabel = "NAME=VALUE",
-      description =
-          "A node setting for --overload, such as dispatch.queue-delay=5ms. May be repeated.")
-  List<String> settings = List.of();
-
-  @Option(
-      names = "--floors",
-      negatable = true,
-      defaultValue = "true",
-      fallbackValue = "true",
-      description =
-          "Also measure plain Netty and grpc-java echo servers as baselines (default: true).")
-  boolean floors = true;
 
   @Option(names = "--keys", description = "Number of keys (default: 100000; quick: 10000).")
   int keys = 100_000;
@@ -152,9 +116,7 @@ public final class TransportsCommand extends BenchCommand {
 
   @Mixin final OutputOptions output = new OutputOptions();
 
-  @Option(
-      names = "--seed",
-      description = "Seed for the random values and arrival times (default: 1).")
+  @Option(names = "--seed", description = "Seed for the random values (default: 1).")
   long seed = 1;
 
   List<Operation> operations = List.of();
@@ -175,9 +137,8 @@ public final class TransportsCommand extends BenchCommand {
     engines = select("--engines", engines, ENGINES);
     connections = connections.stream().distinct().toList();
     pipelines = pipelines.stream().distinct().toList();
-    List<String> known = overload > 0 ? List.of("get", "set", "batch") : List.of("get", "set");
     operations =
-        select("--operations", operationNames, known).stream()
+        select("--operations", operationNames, List.of("get", "set")).stream()
             .map(name -> Operation.valueOf(name.toUpperCase(Locale.ROOT)))
             .toList();
     redisEndpoint = redis == null ? null : endpoint("--redis", redis, 6379);
@@ -197,17 +158,13 @@ public final class TransportsCommand extends BenchCommand {
     check(seconds > 0 && seconds <= 3600, "--seconds: %s (expected: > 0, <= 3600)", seconds);
     check(warmup >= 0 && warmup <= 3600, "--warmup: %s (expected: 0 to 3600)", warmup);
     check(repeats >= 1, "--repeats: %s (expected: >= 1)", repeats);
-    checkRange("--idle", idle, 0, 60_000);
-    check(overload >= 0 && overload <= 100, "--overload: %s (expected: 0 to 100)", overload);
-    check(settings.isEmpty() || overload > 0, "--set %s requires --overload", settings);
-    checkSettings(settings);
     checkRange("--client-threads", clientThreads, 1, 64);
     process.validate(this);
   }
 
   /**
-   * Returns the number of connections used for ratios and for the idle and overload benchmarks: 50
-   * if it is among {@code connections}, otherwise the largest.
+   * Returns the number of connections used for ratios: 50 if it is among {@code connections},
+   * otherwise the largest.
    */
   int referenceConnections() {
     return connections.contains(50) ? 50 : Collections.max(connections);

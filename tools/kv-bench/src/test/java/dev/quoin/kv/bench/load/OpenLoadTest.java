@@ -25,11 +25,11 @@ class OpenLoadTest {
   @Test
   void loadGeneratorMeasuresLatencyFromTheScheduledNotTheActualSendTime() {
     OpenLoad load = load(start);
-    load.due(start, start);
+    load.due(start);
     clock.advance(Duration.ofNanos(300 * MICRO));
     // Sent 200 µs after it was due.
-    load.due(start + 100 * MICRO, clock.nanos());
-    load.due(clock.nanos(), clock.nanos());
+    load.due(start + 100 * MICRO);
+    load.due(clock.nanos());
     assertThat(load.inFlight()).isEqualTo(3);
     clock.advance(Duration.ofNanos(400 * MICRO));
     calls.remove().accepted();
@@ -42,7 +42,6 @@ class OpenLoadTest {
     assertThat(load.accepted().getMaxValue()).isBetween(690 * MICRO, 710 * MICRO);
     assertThat(load.refused().getTotalCount()).isEqualTo(1);
     assertThat(load.refused().getMaxValue()).isBetween(490 * MICRO, 510 * MICRO);
-    assertThat(load.lateness().getMaxValue()).isBetween(195 * MICRO, 205 * MICRO);
     assertThat(load.firstProblem()).isNull();
   }
 
@@ -50,7 +49,7 @@ class OpenLoadTest {
   void loadGeneratorCountsFailedRequestsAsNeitherAcceptedNorRefused() throws Exception {
     OpenLoad load = load(start);
     for (int i = 0; i < 3; i++) {
-      load.due(start, start);
+      load.due(start);
     }
     calls.remove().failed("torn");
     calls.remove().failed("burnt");
@@ -66,28 +65,22 @@ class OpenLoadTest {
   void loadGeneratorDropsAndCountsRequestsBeyondItsInFlightLimit() {
     OpenLoad load = load(start);
     for (int i = 0; i < LIMIT + 5; i++) {
-      load.due(start, start);
+      load.due(start);
     }
     assertThat(load.inFlight()).isEqualTo(LIMIT);
     assertThat(calls).hasSize(LIMIT);
     calls.remove().refused();
-    load.due(start, start);
-    load.missed(start);
+    load.due(start);
     assertThat(load.dropped()).isEqualTo(5);
-    assertThat(load.missed()).isEqualTo(1);
-    assertThat(load.lateness().getTotalCount()).isEqualTo(LIMIT + 1);
   }
 
   @Test
   void warmUpRequestsAreSentButNotCounted() {
     OpenLoad load = load(start + 1_000 * MICRO);
-    load.due(start, start);
-    load.missed(start);
-    load.due(start + 1_000 * MICRO, start + 1_000 * MICRO);
+    load.due(start);
+    load.due(start + 1_000 * MICRO);
     calls.remove().accepted();
     calls.remove().accepted();
-    assertThat(load.missed()).isZero();
-    assertThat(load.lateness().getTotalCount()).isEqualTo(1);
     assertThat(load.accepted().getTotalCount()).isEqualTo(1);
   }
 }

@@ -16,7 +16,6 @@ class PacerTest {
   private final long start = clock.nanos();
   private final List<Long> due = new ArrayList<>();
   private final List<Long> late = new ArrayList<>();
-  private final List<Long> missed = new ArrayList<>();
 
   /** Advances the clock on each request, by a separate amount on the tenth. */
   private final class SlowTarget implements Pacer.Target {
@@ -29,17 +28,12 @@ class PacerTest {
     }
 
     @Override
-    public void due(long dueNanos, long nowNanos) {
-      assertThat(nowNanos).isEqualTo(clock.nanos()).isGreaterThanOrEqualTo(dueNanos);
+    public void due(long dueNanos) {
+      long nowNanos = clock.nanos();
+      assertThat(nowNanos).isGreaterThanOrEqualTo(dueNanos);
       due.add(dueNanos - start);
       late.add(nowNanos - dueNanos);
       advance(due.size() == 10 ? tenthNanos : nanos);
-    }
-
-    @Override
-    public void missed(long dueNanos) {
-      assertThat(clock.nanos() - dueNanos).isGreaterThan(Pacer.MAX_DELAY_NANOS);
-      missed.add(dueNanos - start);
     }
   }
 
@@ -48,8 +42,7 @@ class PacerTest {
   }
 
   private void run(double perSecond, long nanos, Pacer.Target target) {
-    new Pacer(clock, this::advance, Pacer.MAX_DELAY_NANOS)
-        .run(new Arrivals(perSecond, 3), start, start + nanos, target);
+    new Pacer(clock, this::advance).run(new Arrivals(perSecond, 3), start, start + nanos, target);
   }
 
   private static List<Long> schedule(double perSecond, long nanos) {
@@ -66,7 +59,6 @@ class PacerTest {
     run(1_000, SECOND, new SlowTarget(0, 0));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late).containsOnly(0L);
-    assertThat(missed).isEmpty();
   }
 
   @Test
@@ -75,31 +67,5 @@ class PacerTest {
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late.get(10)).isBetween(45 * MILLI, 50 * MILLI);
     assertThat(late.stream().filter(nanos -> nanos > 0).count()).isBetween(30L, 70L);
-    assertThat(missed).isEmpty();
-  }
-
-  @Test
-  void loadGeneratorReportsRequestsAsMissedOnceTheyExceedTheMaximumDelay() {
-    run(1_000, SECOND, new SlowTarget(0, 300 * MILLI));
-    assertThat(missed).hasSizeBetween(150, 250);
-    assertThat(late).allMatch(nanos -> nanos <= Pacer.MAX_DELAY_NANOS);
-    due.addAll(missed);
-    assertThat(due).containsExactlyInAnyOrderElementsOf(schedule(1_000, SECOND));
-  }
-
-  @Test
-  void loadGeneratorWithoutAMaximumDelaySendsEveryOverdueRequest() {
-    new Pacer(clock, this::advance, Long.MAX_VALUE)
-        .run(new Arrivals(1_000, 3), start, start + SECOND, new SlowTarget(0, 300 * MILLI));
-    assertThat(due).isEqualTo(schedule(1_000, SECOND));
-    assertThat(late.get(10)).isGreaterThan(Pacer.MAX_DELAY_NANOS);
-  }
-
-  @Test
-  void loadGeneratorFinishesOnTimeWhenTheSystemUnderTestCannotKeepUp() {
-    run(10_000, SECOND, new SlowTarget(MILLI, MILLI));
-    assertThat(due).hasSizeBetween(1_000, 1_200);
-    assertThat(due.size() + missed.size()).isEqualTo(schedule(10_000, SECOND).size());
-    assertThat(clock.nanos() - start).isBetween(SECOND, SECOND + Pacer.MAX_DELAY_NANOS + MILLI);
   }
 }

@@ -31,7 +31,6 @@ class TransportsCommandTest {
             "--warmup=0.02",
             "--connections=1,4",
             "--pipeline=1,4",
-            "--idle=20",
             "--data=" + data,
             "--json=" + json);
     assertThat(code).as(bench.output()).isZero();
@@ -40,51 +39,10 @@ class TransportsCommandTest {
         .containsPattern("set +4 +4 +resp +mmap +pool")
         .containsPattern("set +1 +1 +json +mmap +pool")
         .containsPattern("get +1 +4 +grpc +mmap +pool")
-        .containsPattern("echo +1 +1 +netty-echo")
         .contains("== ratios ==")
-        .contains("native / resp, server CPU time per op")
-        .contains("grpc / grpc-echo")
-        .contains("p50 of a single get: native / netty-echo")
-        .containsPattern("native +mmap +pool +20( +\\S+){2} +\\S+x +-?\\d");
-    assertThat(json).content().contains("\"serverCpuMicrosPerOp\"").contains("\"bytesEach\"");
+        .contains("native / resp, server CPU time per op");
+    assertThat(json).content().contains("\"serverCpuMicrosPerOp\"");
     assertThat(data).isEmptyDirectory();
-  }
-
-  @Test
-  @Tag("campaign")
-  void overloadBenchmarkReportsAcceptedAndRefusedRequests() throws Exception {
-    Path json = directory.resolve("out.json");
-    int code =
-        bench.execute(
-            "--overload=3",
-            "--set=dispatch.queue-delay=1ms",
-            "--set=dispatch.queue=128",
-            "--models=event-loop",
-            "--wires=native,resp,grpc",
-            "--operations=set,batch",
-            "--keys=200",
-            "--heap=64m",
-            "--seconds=0.1",
-            "--warmup=0.05",
-            "--repeats=1",
-            "--connections=8",
-            "--pipeline=4",
-            "--data=" + directory.resolve("data"),
-            "--json=" + json);
-    assertThat(code).as(bench.output()).isZero();
-    assertThat(bench.out())
-        .contains("dispatch.queue-delay=1ms, dispatch.queue=128")
-        .containsPattern("batch +native +mmap +event-loop +closed 8x4")
-        .containsPattern("set +grpc +mmap +event-loop +15 %")
-        .containsPattern("set +native +mmap +event-loop +3.00x")
-        .containsPattern("batch +native +mmap +event-loop +50 % after")
-        .containsPattern("batch, native, .* offered: p99 of accepted requests / light load")
-        .containsPattern("batch, grpc, .* offered: p99 of refused requests / light load")
-        .contains("heap MiB")
-        .doesNotContainPattern("\\bresp\\b");
-    assertThat(json)
-        .content()
-        .contains("\"p99Times\"", "\"overloadMedians\"", "\"missed\"", "\"refusedPerSecond\"");
   }
 
   @Test
@@ -111,11 +69,7 @@ class TransportsCommandTest {
     assertThat(bench.execute("--pipeline=0")).isEqualTo(2);
     assertThat(bench.execute("--redis=nowhere")).isEqualTo(2);
     assertThat(bench.execute("--seconds=0")).isEqualTo(2);
-    assertThat(bench.execute("--idle=-1")).isEqualTo(2);
-    assertThat(bench.execute("--overload=-1")).isEqualTo(2);
     assertThat(bench.execute("--operations=batch")).isEqualTo(2);
-    assertThat(bench.execute("--set=dispatch.queue=7")).isEqualTo(2);
-    assertThat(bench.execute("--overload=3", "--set=dispatch.queue")).isEqualTo(2);
     assertThat(bench.execute("--heap=much")).isEqualTo(2);
     assertThat(bench.execute("-w", "xml")).isEqualTo(2);
   }

@@ -22,7 +22,7 @@ public record OfferedWrites(Clock clock, int keys, double rate, double warmupSec
     long from = start + (long) (warmupSeconds * 1e9);
     long end = from + (long) (seconds * 1e9);
     OpenLoad load = new OpenLoad(store, keys, clock, MAX_IN_FLIGHT, from, seed);
-    Pacer pacer = Pacer.neverSkipping(clock);
+    Pacer pacer = Pacer.of(clock);
     pacer.run(new Arrivals(rate, seed), start, from, load);
     double serverCpu = store.cpuNanos();
     double clientCpu = CpuTime.processNanos();
