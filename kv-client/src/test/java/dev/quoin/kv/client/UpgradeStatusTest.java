@@ -3,6 +3,8 @@ package dev.quoin.kv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.internal.status.Facts;
+import dev.quoin.kv.internal.status.StatusFacts;
+import dev.quoin.kv.spi.message.Response;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +64,13 @@ class UpgradeStatusTest {
   }
 
   private static UpgradeStatus status(Map<String, String> facts, String registered) {
-    return UpgradeStatus.of(Map.of("a", facts(registered), "b", facts(registered), "c", facts));
+    return UpgradeStatus.of(
+        Map.of("a", answer(facts(registered)), "b", answer(facts(registered)), "c", answer(facts)));
+  }
+
+  /** Returns the answer of a node that reports only facts. */
+  private static Response.Described answer(Map<String, String> facts) {
+    return new Response.Described(facts, new StatusFacts(facts).member());
   }
 
   private static Map<String, String> facts(String registered) {

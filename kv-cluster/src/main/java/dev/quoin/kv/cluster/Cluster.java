@@ -1,9 +1,15 @@
 package dev.quoin.kv.cluster;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.spi.internal.Internal;
+import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +21,26 @@ import org.jspecify.annotations.Nullable;
 public interface Cluster extends ClusterData, ClusterAdministration, ClusterReports, AutoCloseable {
   /** Publishes this node's client endpoints, keyed by protocol name, in the catalog. */
   void serves(Map<String, Endpoint> endpoints);
+
+  /** Returns the status that this node reports to clients. */
+  default MemberStatus memberStatus() {
+    CatalogState catalog = catalog();
+    Map<String, Integer> registered = new TreeMap<>();
+    for (CatalogState.Node node : catalog.nodes().values()) {
+      if (node.state() != CatalogState.NodeState.REMOVED) {
+        registered.put(node.name(), node.featureLevel());
+      }
+    }
+    Set<String> running = runningLevels().keySet();
+    return new MemberStatus(
+        catalog.epoch(),
+        Feature.LATEST_LEVEL,
+        catalog.featureLevel(),
+        registered,
+        redundancy().stopObstacles(),
+        List.copyOf(stoppedNodes()),
+        registered.keySet().stream().filter(name -> !running.contains(name)).toList());
+  }
 
   /**
    * Returns a future that completes after a fatal error, such as a failed disk or replica. Its

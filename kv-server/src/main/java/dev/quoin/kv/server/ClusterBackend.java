@@ -15,10 +15,10 @@ import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.internal.status.Facts;
+import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -34,7 +34,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The backend of a node that is a member of a cluster. */
@@ -176,10 +175,7 @@ final class ClusterBackend implements NodeBackend {
     facts.put("groups_led", Long.toString(led));
     facts.put("log_bytes", Long.toString(cluster.logBytes()));
     NodeFullness.of(cluster).forEach((resource, use) -> use.write(resource, facts));
-    CatalogState catalog = cluster.catalog();
-    facts.put("feature_level", Integer.toString(Feature.LATEST_LEVEL));
-    facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));
-    facts.put("node_feature_levels", featureLevels(catalog));
+    StatusFacts.write(cluster.memberStatus(), facts);
     cluster.eventualPools().forEach((pool, status) -> facts.put(Facts.EVENTUAL + pool, status));
     facts.putAll(LayoutFacts.of(cluster));
     List<String> awaited = readiness.isReady() ? List.of() : readiness.startObstacles();
@@ -191,14 +187,6 @@ final class ClusterBackend implements NodeBackend {
     cluster.warnings().forEach((topic, warning) -> facts.put(Facts.WARNING + topic, warning));
     facts.putAll(NodeFacts.of(evictions()));
     return facts;
-  }
-
-  /** Returns the levels that the nodes have registered in the catalog. */
-  private static String featureLevels(CatalogState catalog) {
-    return catalog.nodes().values().stream()
-        .filter(node -> node.state() != CatalogState.NodeState.REMOVED)
-        .map(node -> node.name() + "=" + node.featureLevel())
-        .collect(Collectors.joining(","));
   }
 
   @Override

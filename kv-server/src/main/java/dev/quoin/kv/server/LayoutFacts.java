@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +44,6 @@ final class LayoutFacts {
     layout.addNodes();
     layout.addReplicas();
     layout.addComparison();
-    layout.addRedundancy();
     layout.addMoves();
     layout.addPools();
     layout.addQuotas();
@@ -136,20 +134,6 @@ final class LayoutFacts {
     new ComparisonFacts(
             progress.verdicts().size(), progress.shards(), progress.bytes(), differing, incomplete)
         .write(facts);
-  }
-
-  private void addRedundancy() {
-    List<String> obstacles = cluster.redundancy().stopObstacles();
-    facts.put(
-        Facts.STOP_OBSTACLES, obstacles.isEmpty() ? Facts.SAFE : String.join("; ", obstacles));
-    list(Facts.STOPPED_NODES, cluster.stoppedNodes().stream());
-    Set<String> running = cluster.runningLevels().keySet();
-    list(
-        Facts.UNREACHABLE_NODES,
-        catalog.nodes().values().stream()
-            .filter(node -> node.state() != CatalogState.NodeState.REMOVED)
-            .map(CatalogState.Node::name)
-            .filter(name -> !running.contains(name)));
   }
 
   private void addMoves() {

@@ -55,8 +55,10 @@ public record NodeHeartbeat(
     @Nullable Boolean holdsLongKeys) {
   private static final int FORMAT = 1;
 
-  // Older nodes reject extra fields, so these values are sent as entries of the catchingUp map,
-  // under negative group numbers.
+  // Nodes up to preview 14 reject extra fields, so these values are sent as entries of the
+  // catchingUp map, under negative group numbers. This release ignores extra fields, so the next
+  // one
+  // can append its own.
   private static final long FEATURE_LEVEL = -1;
   private static final long SYSTEM_MILLIS = -2;
   private static final long LEAD_MILLIS = -3;
@@ -153,7 +155,7 @@ public record NodeHeartbeat(
     for (int left = in.number("groups", 0, in.remaining()); left > 0; left--) {
       catchingUp.put(in.number(), in.number());
     }
-    in.end();
+    // Whatever follows is a field of a later release.
     Long level = catchingUp.remove(FEATURE_LEVEL);
     int featureLevel = level == null ? 1 : Math.toIntExact(level);
     Long system = catchingUp.remove(SYSTEM_MILLIS);

@@ -103,8 +103,10 @@ public final class ClusterRequests implements RequestService {
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
     RequestType type = RequestType.of(request);
-    if (type == RequestType.DESCRIBE) {
-      caller.answer(new Response.Described(facts.get()));
+    if (request instanceof Request.Describe describe) {
+      caller.answer(
+          new Response.Described(
+              facts.get(), describe.withStatus() ? cluster.memberStatus() : null));
     } else if (type == RequestType.LIST_REPLICAS) {
       caller.answer(new Response.Replicas(cluster.replicas()));
     } else {

@@ -1,6 +1,9 @@
 package dev.quoin.kv.internal.status;
 
-/** The names of the facts with which a node describes itself. {@link StatusFacts} reads them. */
+/**
+ * The names of the facts with which a node describes itself. {@link StatusFacts} reads them. A new
+ * value on which a program decides belongs in {@link dev.quoin.kv.spi.message.MemberStatus}.
+ */
 public final class Facts {
   /** The prefix of the facts in which a node describes a problem, one sentence each. */
   public static final String WARNING = "warning_";

@@ -1,9 +1,11 @@
 package dev.quoin.kv.internal.status;
 
+import dev.quoin.kv.spi.message.MemberStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,12 +58,41 @@ public record StatusFacts(Map<String, String> all) {
         registered);
   }
 
-  /** Returns why no node may stop now, or null if the node has not reported that. */
-  public @Nullable List<String> stopObstacles() {
-    String text = all.get(Facts.STOP_OBSTACLES);
-    return text == null
-        ? null
-        : text.equals(Facts.SAFE) ? List.of() : List.of(text.split("; ", -1));
+  /** Returns the status of a cluster node that reports it only as facts, or null if it has none. */
+  public @Nullable MemberStatus member() {
+    String obstacles = all.get(Facts.STOP_OBSTACLES);
+    if (obstacles == null) {
+      return null;
+    }
+    Levels levels = levels();
+    return new MemberStatus(
+        epoch(),
+        levels.node(),
+        levels.cluster(),
+        levels.registered(),
+        obstacles.equals(Facts.SAFE) ? List.of() : List.of(obstacles.split("; ", -1)),
+        list(Facts.STOPPED_NODES),
+        list(Facts.UNREACHABLE_NODES));
+  }
+
+  /** Adds the facts that repeat a status as text, apart from the epoch. */
+  public static void write(MemberStatus status, Map<String, String> facts) {
+    facts.put("feature_level", Integer.toString(status.featureLevel()));
+    facts.put("cluster_feature_level", Integer.toString(status.clusterFeatureLevel()));
+    facts.put(
+        "node_feature_levels",
+        status.registeredLevels().entrySet().stream()
+            .map(node -> node.getKey() + "=" + node.getValue())
+            .collect(Collectors.joining(",")));
+    List<String> obstacles = status.stopObstacles();
+    facts.put(
+        Facts.STOP_OBSTACLES, obstacles.isEmpty() ? Facts.SAFE : String.join("; ", obstacles));
+    if (!status.stoppedNodes().isEmpty()) {
+      facts.put(Facts.STOPPED_NODES, String.join(",", status.stoppedNodes()));
+    }
+    if (!status.unreachableNodes().isEmpty()) {
+      facts.put(Facts.UNREACHABLE_NODES, String.join(",", status.unreachableNodes()));
+    }
   }
 
   /** Returns whether a node is known to be stopped, as opposed to just not responding. */
@@ -124,6 +155,6 @@ public record StatusFacts(Map<String, String> all) {
   }
 
   private List<String> list(String name) {
-    return List.of(all.getOrDefault(name, "").split(",", -1));
+    return all.get(name) instanceof String text ? List.of(text.split(",", -1)) : List.of();
   }
 }

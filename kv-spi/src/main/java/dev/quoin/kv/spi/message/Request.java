@@ -90,8 +90,17 @@ public sealed interface Request {
   /** Checks that the node is reachable. The response is {@link Response.Done}. */
   record Ping() implements Request {}
 
-  /** Reads the node's facts, such as its version. The response is {@link Response.Described}. */
-  record Describe() implements Request {}
+  /**
+   * Reads the node's facts, such as its version. The response is {@link Response.Described}.
+   *
+   * @param withStatus whether a cluster node adds its {@link MemberStatus}
+   */
+  record Describe(boolean withStatus) implements Request {
+    /** Creates a request for the facts alone. */
+    public Describe() {
+      this(false);
+    }
+  }
 
   /** Lists the names of the keyspaces. The response is {@link Response.Names}. */
   record ListKeyspaces() implements Request {}

@@ -1,10 +1,16 @@
 package dev.quoin.kv.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.quoin.kv.architecture.Modules.Module;
+import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.cluster.Cluster;
+import dev.quoin.kv.cluster.shard.replica.Replica;
+import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.core.meta.KeyspaceRecords;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -56,6 +62,17 @@ final class ArchitectureTest {
   @Test
   void serverUsesOnlyTheFacadeOfTheCluster() {
     Rules.serverUsesOnlyTheFacadeOfTheCluster().check(classes);
+  }
+
+  /** A rule that names a package which has moved would select nothing, and pass. */
+  @Test
+  void theRulesSelectTheClassesOfTheirModules() {
+    for (Class<?> type :
+        List.of(Replica.class, ClusterListener.class, KeyspaceRecords.class, Backups.class)) {
+      assertThat(classes.get(type)).matches(resideInAnyPackage(Rules.SIMULATED));
+    }
+    assertThat(classes.get(Replica.class)).matches(Rules.CLUSTER_MACHINERY);
+    assertThat(classes.get(Cluster.class)).doesNotMatch(Rules.CLUSTER_MACHINERY);
   }
 
   @Test

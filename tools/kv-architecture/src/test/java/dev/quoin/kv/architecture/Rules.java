@@ -74,11 +74,20 @@ final class Rules {
           "Move",
           "Fullness");
 
+  static final DescribedPredicate<JavaClass> CLUSTER_MACHINERY =
+      resideInAnyPackage("dev.quoin.kv.cluster..", "dev.quoin.kv.consensus.raft..")
+          .and(
+              describe(
+                  "are not the cluster's interfaces, entry points or reports",
+                  type ->
+                      !type.getPackageName().equals("dev.quoin.kv.cluster")
+                          && !CLUSTER_FACADE.contains(outermost(type))));
+
   private static final String GUICE = "com.google.inject..";
   private static final String MICROMETER = "io.micrometer..";
 
   /** Modules whose time, threads, randomness and files come from {@code spi.runtime}. */
-  private static final String[] SIMULATED = {
+  static final String[] SIMULATED = {
     "dev.quoin.kv.internal.call",
     "dev.quoin.kv.internal.lease",
     "dev.quoin.kv.internal.transaction",
@@ -180,14 +189,7 @@ final class Rules {
         .that()
         .resideInAPackage("dev.quoin.kv.server..")
         .should()
-        .dependOnClassesThat(
-            resideInAnyPackage("dev.quoin.kv.cluster..", "dev.quoin.kv.consensus.raft..")
-                .and(
-                    describe(
-                        "are not the cluster's interfaces, entry points or reports",
-                        type ->
-                            !type.getPackageName().equals("dev.quoin.kv.cluster")
-                                && !CLUSTER_FACADE.contains(outermost(type)))))
+        .dependOnClassesThat(CLUSTER_MACHINERY)
         .allowEmptyShould(true);
   }
 

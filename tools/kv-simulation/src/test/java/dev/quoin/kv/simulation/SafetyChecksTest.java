@@ -37,7 +37,7 @@ class SafetyChecksTest {
   }
 
   private static List<String> obstacles(ClusterDriver cluster, String name) {
-    return Objects.requireNonNull(cluster.node(name).facts().stopObstacles());
+    return Objects.requireNonNull(cluster.node(name).facts().member()).stopObstacles();
   }
 
   private static void assertRefused(Runnable command, String cause) {

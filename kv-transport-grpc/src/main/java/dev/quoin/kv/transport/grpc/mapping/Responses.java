@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.grpc.mapping;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
@@ -204,16 +205,39 @@ final class Responses {
 
   static DescribeResponse describe(Response response) {
     DescribeResponse.Builder sent = DescribeResponse.newBuilder();
-    expect(Response.Described.class, response)
+    Response.Described described = expect(Response.Described.class, response);
+    described
         .facts()
         .forEach((name, value) -> sent.addFactsBuilder().setName(name).setValue(value));
+    if (described.status() instanceof MemberStatus status) {
+      sent.getStatusBuilder()
+          .setEpoch(status.epoch())
+          .setFeatureLevel(status.featureLevel())
+          .setClusterFeatureLevel(status.clusterFeatureLevel())
+          .putAllRegisteredLevels(status.registeredLevels())
+          .addAllStopObstacles(status.stopObstacles())
+          .addAllStoppedNodes(status.stoppedNodes())
+          .addAllUnreachableNodes(status.unreachableNodes());
+    }
     return sent.build();
   }
 
   static Response describe(DescribeResponse response) {
     Map<String, String> facts = new LinkedHashMap<>();
     response.getFactsList().forEach(fact -> facts.put(fact.getName(), fact.getValue()));
-    return new Response.Described(facts);
+    var status = response.getStatus();
+    return new Response.Described(
+        facts,
+        response.hasStatus()
+            ? new MemberStatus(
+                status.getEpoch(),
+                status.getFeatureLevel(),
+                status.getClusterFeatureLevel(),
+                status.getRegisteredLevelsMap(),
+                status.getStopObstaclesList(),
+                status.getStoppedNodesList(),
+                status.getUnreachableNodesList())
+            : null);
   }
 
   /** Checks that {@code response} is {@code Done} and returns {@code answer}. */

@@ -273,8 +273,10 @@ public final class RpcMethods {
               Request.Describe.class,
               DescribeRequest.getDefaultInstance(),
               DescribeResponse.getDefaultInstance(),
-              encoder(request -> DescribeRequest.newBuilder(), DescribeRequest.Builder::setContext),
-              message -> new Request.Describe(),
+              encoder(
+                  request -> DescribeRequest.newBuilder().setWithStatus(request.withStatus()),
+                  DescribeRequest.Builder::setContext),
+              message -> new Request.Describe(message.getWithStatus()),
               DescribeRequest::getContext,
               Responses::describe,
               Responses::describe));

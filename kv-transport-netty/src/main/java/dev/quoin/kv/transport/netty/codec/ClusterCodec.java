@@ -5,6 +5,7 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.internal.wire.KindTable;
+import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import dev.quoin.kv.spi.message.Request;
@@ -12,7 +13,9 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * 28 get capacity      name
  * 29 set capacity      name, entries, bytes (64-bit varints)
  * 39 raise limits      name, key bytes, value bytes (varints)
+ * 40 describe member
  *
  * response             fields
  * 14 moved             group (64-bit varint), leader (optional text), epoch (64-bit varint)
@@ -46,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * 21 exported          result (bytes)
  * 22 bounded           entries, bytes (64-bit varints)
  * 29 limited           key bytes, value bytes (varints)
+ * 30 member described  as response 2, then the fields of {@link MemberStatus} in order
  * </pre>
  *
  * An optional text is the byte 0, or the byte 1 followed by the text.
@@ -174,6 +179,33 @@ final class ClusterCodec {
         (out, limited) ->
             out.varInt(limited.limits().keyBytes()).varInt(limited.limits().valueBytes()),
         in -> new Response.Limited(new SizeLimits(in.varInt(), in.varInt())));
+  }
+
+  static void write(FrameWriter out, MemberStatus status) {
+    out.varLong(status.epoch()).varInt(status.featureLevel()).varInt(status.clusterFeatureLevel());
+    out.list(
+        List.copyOf(status.registeredLevels().entrySet()),
+        (to, level) -> to.text(level.getKey()).varInt(level.getValue()));
+    out.list(status.stopObstacles(), FrameWriter::text);
+    out.list(status.stoppedNodes(), FrameWriter::text);
+    out.list(status.unreachableNodes(), FrameWriter::text);
+  }
+
+  static MemberStatus status(FrameReader in) {
+    return new MemberStatus(
+        in.varLong(), in.varInt(), in.varInt(), levels(in), texts(in), texts(in), texts(in));
+  }
+
+  private static Map<String, Integer> levels(FrameReader in) {
+    Map<String, Integer> levels = new HashMap<>();
+    for (int left = in.count(2, "number of nodes"); left > 0; left--) {
+      levels.put(in.text(), in.varInt());
+    }
+    return levels;
+  }
+
+  private static List<String> texts(FrameReader in) {
+    return in.list(1, "number of texts", FrameReader::text);
   }
 
   private static FrameWriter writePool(FrameWriter out, Request.CreatePool create) {

@@ -80,7 +80,13 @@ public final class RequestCodec {
     KindTable<Request, FrameWriter, FrameReader> kinds =
         new KindTable<>(Request.class, FrameWriter::unsignedByte);
     kinds.addEmpty(1, Request.Ping.class, new Request.Ping());
-    kinds.addEmpty(2, Request.Describe.class, new Request.Describe());
+    kinds.addIf(
+        40,
+        Request.Describe.class,
+        Request.Describe::withStatus,
+        (out, describe) -> {},
+        in -> new Request.Describe(true));
+    kinds.add(2, Request.Describe.class, (out, describe) -> {}, in -> new Request.Describe());
     kinds.addEmpty(3, Request.ListKeyspaces.class, new Request.ListKeyspaces());
     kinds.add(
         4,

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,15 @@ public final class ResponseCodec {
     KindTable<Response, FrameWriter, FrameReader> kinds =
         new KindTable<>(Response.class, FrameWriter::unsignedByte);
     kinds.addEmpty(1, Response.Done.class, Response.Done.INSTANCE);
+    kinds.addIf(
+        30,
+        Response.Described.class,
+        described -> described.status() != null,
+        (out, described) -> {
+          writeDescribed(out, described);
+          ClusterCodec.write(out, Objects.requireNonNull(described.status()));
+        },
+        in -> new Response.Described(readDescribed(in).facts(), ClusterCodec.status(in)));
     kinds.add(
         2, Response.Described.class, ResponseCodec::writeDescribed, ResponseCodec::readDescribed);
     kinds.add(

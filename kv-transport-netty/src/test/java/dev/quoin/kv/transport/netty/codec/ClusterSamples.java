@@ -10,6 +10,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -61,6 +62,7 @@ final class ClusterSamples {
     all.put("administer", new Request.Administer(Request.Action.SET_QUOTA, "users", 1L << 33));
     all.put("create-pool-of-five", new Request.CreatePool("ledger", PoolMode.RAFT, 2, "", 5));
     all.put("get-capacity", new Request.GetCapacity("users"));
+    all.put("describe-member", new Request.Describe(true));
     all.put("raise-limits", new Request.RaiseLimits("users", 4096, 2 << 20));
     all.put("set-capacity", new Request.SetCapacity("users", new Capacity(300, 1L << 33)));
     Bytes snapshot = Bytes.utf8("token");
@@ -106,6 +108,12 @@ final class ClusterSamples {
         "invalidated",
         new Response.Invalidated(
             Bytes.utf8("token"), List.of(KeyRange.all()), List.of(Bytes.utf8("a")), false));
+    all.put(
+        "member-described",
+        new Response.Described(
+            Map.of(),
+            new MemberStatus(
+                7, 24, 23, Map.of("a", 24), List.of("b"), List.of("c"), List.of("d"))));
     all.put("limited", new Response.Limited(SizeLimits.MAX));
     all.put("bounded", new Response.Bounded(Capacity.ofEntries(300)));
     return all;

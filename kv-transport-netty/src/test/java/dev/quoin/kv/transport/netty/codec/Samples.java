@@ -63,7 +63,7 @@ final class Samples {
     all.put("welcome-scanned-expiries", welcome(65535));
     all.put("welcome-tuple-routes", welcome(524287));
     all.put("welcome-watched-expiries", welcome(1048575));
-    all.put("welcome-raised-limits", Welcome.of(20 << 20, "cluster-7"));
+    all.put("welcome-member-status", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

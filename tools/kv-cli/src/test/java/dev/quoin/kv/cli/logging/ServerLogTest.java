@@ -19,6 +19,8 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -88,6 +90,20 @@ final class ServerLogTest {
         .containsEntry("level", "WARN")
         .containsEntry("component", "security");
     assertThat(fields.get("stackTrace")).contains(NAME, "Caused by", "ServerLogTest");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cluster.shard.replica.Replica, cluster",
+    "cluster.shard.state.KeyspaceStateMachine, storage",
+    "consensus.raft.MicroRaftFactory, cluster",
+    "core.meta.RevisionSource, storage",
+    "backup.Backups, backup",
+    "listener.server.ConnectionGuard, network"
+  })
+  void classesLogUnderTheirComponents(String name, String component) throws ClassNotFoundException {
+    Class<?> type = Class.forName("dev.quoin.kv." + name);
+    assertThat(LoggerComponents.of(type.getName()).label()).isEqualTo(component);
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.simulation.workload.DirectClients;
+import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.message.Request.NodeChange;
@@ -136,7 +137,10 @@ final class ImpatientOperator {
     return switch (signal) {
       case READINESS -> members.stream().allMatch(isReady);
       case UPGRADE_CHECK ->
-          members.stream().allMatch(each -> List.of().equals(each.facts().stopObstacles()));
+          members.stream()
+              .allMatch(each ->
+                  each.facts().member() instanceof MemberStatus status
+                      && status.stopObstacles().isEmpty());
       case MAINTENANCE ->
           isAccepted(new Request.Administer(Action.BEGIN_MAINTENANCE, node.name, 0));
     };

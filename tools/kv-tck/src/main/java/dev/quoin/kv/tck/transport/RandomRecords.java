@@ -70,7 +70,7 @@ final class RandomRecords {
   List<Request> requests() {
     return List.of(
         new Request.Ping(),
-        new Request.Describe(),
+        new Request.Describe(random.nextBoolean()),
         new Request.ListKeyspaces(),
         new Request.OpenSession(anyLong() | 1),
         get(),

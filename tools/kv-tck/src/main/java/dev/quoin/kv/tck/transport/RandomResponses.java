@@ -6,6 +6,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.SizeLimits;
+import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -57,9 +58,22 @@ final class RandomResponses {
     return pages;
   }
 
+  private MemberStatus status() {
+    return new MemberStatus(
+        records.positive(),
+        chance(30),
+        chance(30),
+        Map.of(records.text(), chance(30)),
+        records.list(records::text),
+        records.list(records::text),
+        records.list(records::text));
+  }
+
   private Response answer(Request request) {
     return switch (RequestType.of(request)) {
-      case DESCRIBE -> new Response.Described(facts());
+      case DESCRIBE ->
+          new Response.Described(
+              facts(), ((Request.Describe) request).withStatus() && coin() ? status() : null);
       case LIST_KEYSPACES -> new Response.Names(records.list(records::text));
       case GET ->
           coin()

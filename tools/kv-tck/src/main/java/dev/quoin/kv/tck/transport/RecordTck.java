@@ -14,6 +14,7 @@ import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests that every field of every request, response and context survives the transport. */
@@ -157,7 +158,8 @@ abstract class RecordTck extends TransportSuite {
   /** Returns a value to compare in place of the response, including the order of its facts. */
   private static Object comparable(Response response) {
     return response instanceof Response.Described described
-        ? List.copyOf(described.facts().entrySet())
+        ? List.of(
+            List.copyOf(described.facts().entrySet()), Optional.ofNullable(described.status()))
         : response;
   }
 }
