@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.Route;
 import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -147,6 +148,15 @@ public record EmbeddedOptions(
         asyncQueue,
         closesEngine,
         platform);
+  }
+
+  /**
+   * Returns a copy with the given route for new keyspaces.
+   *
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if the length of a prefix is out of range
+   */
+  public EmbeddedOptions route(Route other) {
+    return route(RouteRule.of(other));
   }
 
   /** Returns a copy with the given route rule for new keyspaces. */

@@ -16,7 +16,6 @@ import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Capability;
-import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.storage.Table;
@@ -60,8 +59,7 @@ public final class Salvage {
 
   /** Returns whether a directory is the target of a salvage that is running or was interrupted. */
   public static boolean isUnfinished(FileStore files, Path directory) {
-    return files.exists(directory.resolve(SalvageTarget.CLAIM))
-        && !files.exists(directory.resolve(EngineDirectory.MARK));
+    return SalvageTarget.isUnfinished(files, directory);
   }
 
   /** Returns a copy that uses another platform. The default is {@link Platform#system}. */

@@ -20,7 +20,7 @@ public final class SalvageTarget implements AutoCloseable {
   private static final String STAGE = "unfinished-salvage";
 
   /** The file that exists from the start of a salvage to its end. */
-  public static final String CLAIM = STAGE + ".lock";
+  private static final String CLAIM = STAGE + ".lock";
 
   private final FileStore files;
   private final Path target;
@@ -38,11 +38,17 @@ public final class SalvageTarget implements AutoCloseable {
     if (resolved(target).startsWith(resolved(source))) {
       throw invalid("is inside the store at " + source + "; choose a directory outside it");
     }
-    if (Salvage.isUnfinished(files, target)) {
+    if (isUnfinished(files, target)) {
       throw invalid(
           "holds a salvage that has not finished; unless it is still running, empty the directory and try again");
     }
     checkEmpty();
+  }
+
+  /** Returns whether a directory is the target of a salvage that is running or was interrupted. */
+  public static boolean isUnfinished(FileStore files, Path directory) {
+    return files.exists(directory.resolve(CLAIM))
+        && !files.exists(directory.resolve(EngineDirectory.MARK));
   }
 
   private void checkEmpty() throws IOException {
