@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest catalog state that this node has, from its own replica or from another node. The state
@@ -57,7 +58,7 @@ public final class CatalogView {
         return;
       }
       state.keyspaces().values().stream()
-          .filter(known -> !known.equals(committed.keyspaces().get(known.name())))
+          .filter(known -> !isSameKeyspace(known, committed.keyspaces().get(known.name())))
           .forEach(lifetimes::dropped);
       noteNewKeyspaces(committed);
       committed.definitions().forEach(lifetimes::defined);
@@ -67,12 +68,16 @@ public final class CatalogView {
     reached.forEach(waiter -> waiter.reached.complete(null));
   }
 
+  /** Only the number identifies a keyspace, because its limits can grow. */
+  private static boolean isSameKeyspace(KeyspaceRoute one, @Nullable KeyspaceRoute other) {
+    return other != null && other.number() == one.number();
+  }
+
   private void noteNewKeyspaces(CatalogState next) {
     firstEpochs.keySet().retainAll(next.keyspaces().keySet());
     next.keyspaces()
         .forEach((name, keyspace) -> {
-          KeyspaceRoute known = state.keyspaces().get(name);
-          if (known == null || known.number() != keyspace.number()) {
+          if (!isSameKeyspace(keyspace, state.keyspaces().get(name))) {
             firstEpochs.put(name, next.epoch());
           }
         });

@@ -18,6 +18,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -133,6 +134,22 @@ class LongKeysTest {
       cluster.restart("n3");
       assertThat(cluster.await(call(cluster.node("n1"), raise)))
           .isInstanceOf(Response.Limited.class);
+    }
+  }
+
+  @Test
+  void aBackupAfterARaiseHasTheKeyspaceWithItsLimits() {
+    try (ClusterStack stack = new ClusterStack(Seeds.next("long keys"))) {
+      stack.kv().keyspace(PATHS).put(Bytes.utf8("short"), Bytes.EMPTY);
+      stack.kv().raiseLimits(PATHS, 4096, 2 << 20);
+      stack.kv().keyspace(PATHS).put(key(1), Bytes.EMPTY);
+
+      stack.restore();
+
+      assertThat(entries(stack.kv().keyspace(PATHS)))
+          .extracting(Entry::key)
+          .containsExactly(Bytes.utf8("short"), key(1));
+      assertThat(stack.kv().raiseLimits(PATHS, 0, 0)).isEqualTo(new SizeLimits(4096, 2 << 20));
     }
   }
 
