@@ -75,8 +75,8 @@ public final class Arguments {
   private static String advice(String what, int length, int max) {
     return length > max
         ? "the highest %s-limit is %s bytes".formatted(what, max)
-        : "raise the limit with 'kv keyspace limits' or Kv.raiseLimits, or set %s-limit for new keyspaces"
-            .formatted(what);
+        : "raise the limit with 'kv keyspace limits' or Kv.raiseLimits, or set %s-limit for new keyspaces%s"
+            .formatted(what, what.equals("key") ? " (not on lmdb)" : "");
   }
 
   /** Throws INVALID_ARGUMENT unless a keyspace with this name can have these limits. */

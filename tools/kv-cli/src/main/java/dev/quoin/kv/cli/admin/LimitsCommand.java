@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "limits",
     description = {
       "Show or raise the limits on the size of a keyspace's keys and values.",
-      "A limit is never lowered. Raising one copies no data, and creates the keyspace if necessary."
+      "Prints the keyspace, its key limit and its value limit, in bytes. A limit is never lowered, and raising one copies no data. It creates a missing keyspace as a write does: in a cluster, on one shard."
     })
 final class LimitsCommand extends StoreAdminCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
@@ -68,7 +68,8 @@ final class LimitsCommand extends StoreAdminCommand {
     if (onlyShows()) {
       store.useReadOnly();
     }
-    return super.openStore(timeout);
+    // A raise may precede the first load, so it creates the store too.
+    return store.open(terminal(), onlyShows(), timeout);
   }
 
   @Override
@@ -86,7 +87,9 @@ final class LimitsCommand extends StoreAdminCommand {
       terminal()
           .err()
           .println(
-              "kv: created keyspace " + name + ", which did not exist; see 'kv keyspace list'");
+              "kv: created keyspace "
+                  + name
+                  + ", which did not exist; in a cluster it has one shard, unlike one of 'kv keyspace create'");
     }
     warnIfHigher("key", limits.keyBytes(), wanted.keyBytes());
     warnIfHigher("value", limits.valueBytes(), wanted.valueBytes());

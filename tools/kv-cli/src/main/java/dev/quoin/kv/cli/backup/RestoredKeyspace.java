@@ -121,16 +121,24 @@ final class RestoredKeyspace {
       return;
     }
     SizeLimits needed = largest.get();
-    if (!fit(needed, own)) {
-      if (isNew) {
-        kv.dropKeyspace(name);
-      }
-      throw KvException.notApplied(
-          ErrorCode.TOO_LARGE,
-          "the backup has keys of up to %s bytes and values of up to %s, but keyspace %s allows %s and %s; raise its limits with 'kv keyspace limits', which for long keys needs the engine mmap or rocks"
-              .formatted(
-                  needed.keyBytes(), needed.valueBytes(), name, own.keyBytes(), own.valueBytes()));
+    if (fit(needed, own)) {
+      return;
     }
+    if (isNew) {
+      kv.dropKeyspace(name);
+    }
+    boolean isKey = needed.keyBytes() > own.keyBytes();
+    throw KvException.notApplied(
+        ErrorCode.TOO_LARGE,
+        "the backup has %s of up to %s bytes, but keyspace %s allows %s bytes; %s"
+            .formatted(
+                isKey ? "keys" : "values",
+                isKey ? needed.keyBytes() : needed.valueBytes(),
+                name,
+                isKey ? own.keyBytes() : own.valueBytes(),
+                isNew
+                    ? "restore it into a store on mmap or rocks whose nodes have finished their upgrade"
+                    : "raise that limit with 'kv keyspace limits'"));
   }
 
   private static boolean fit(SizeLimits sizes, SizeLimits limits) {

@@ -100,7 +100,15 @@ final class LongKeysTest {
 
   @Test
   void lmdbRefusesLongKeysAndNamesTheOtherEngines() {
-    kv.succeed("put", "a", "1", "--engine", "lmdb", local("store"));
+    kv.succeed(
+        "keyspace",
+        "limits",
+        "default",
+        "--value-limit",
+        "1MiB",
+        "--engine",
+        "lmdb",
+        local("store"));
     assertThat(kv.run("keyspace", "limits", "default", "--key-limit", 481, local("store")).err())
         .contains("mmap or rocks");
     kv.succeed("keyspace", "limits", "default", "--value-limit", "2MiB", local("store"));
