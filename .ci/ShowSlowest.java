@@ -1,17 +1,21 @@
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summingDouble;
+
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * Prints the number of tests and the ten slowest classes in Surefire's reports. Usage: {@code java
- * ShowSlowest.java PROJECT_DIRECTORY}.
+ * Prints the number of tests in Surefire's reports, and the ten slowest modules and classes. Usage:
+ * {@code java ShowSlowest.java PROJECT_DIRECTORY}.
  */
 final class ShowSlowest {
   private static final int SHOWN = 10;
@@ -32,11 +36,18 @@ final class ShowSlowest {
       System.exit(1);
     }
     int tests = suites.stream().mapToInt(Suite::tests).sum();
-    System.out.printf(Locale.ROOT, "%d tests in %d classes. The slowest:%n", tests, suites.size());
-    suites.sort(Comparator.comparingDouble(Suite::seconds).reversed());
-    for (Suite suite : suites.subList(0, Math.min(SHOWN, suites.size()))) {
-      System.out.printf(Locale.ROOT, "%6.1f s  %s (%s)%n", suite.seconds, suite.name, suite.module);
-    }
+    System.out.printf(Locale.ROOT, "%d tests in %d classes.%n", tests, suites.size());
+    show("modules", suites, Suite::module);
+    show("classes", suites, suite -> suite.name + " (" + suite.module + ")");
+  }
+
+  private static void show(String what, List<Suite> suites, Function<Suite, String> name) {
+    System.out.println("The slowest " + what + ":");
+    suites.stream().collect(groupingBy(name, summingDouble(Suite::seconds))).entrySet().stream()
+        .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+        .limit(SHOWN)
+        .forEach(
+            sum -> System.out.printf(Locale.ROOT, "%6.1f s  %s%n", sum.getValue(), sum.getKey()));
   }
 
   private static Suite read(Path report) throws Exception {
