@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Every call ends by its deadline, even if callers, continuations or listeners misbehave. Like an
  * event loop, the transport has one thread that delivers all responses and runs all timers. Callers
- * are also virtual threads if the JDK has them.
+ * are also virtual threads.
  */
 class EveryCallEndsTest {
   /** The timeout of calls that are meant to time out. */

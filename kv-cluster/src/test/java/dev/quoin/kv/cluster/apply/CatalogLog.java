@@ -18,6 +18,7 @@ import dev.quoin.kv.cluster.catalog.CatalogCommand.FinishStep;
 import dev.quoin.kv.cluster.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.cluster.catalog.CatalogCommand.NewNode;
 import dev.quoin.kv.cluster.catalog.CatalogCommand.RaiseFeatureLevel;
+import dev.quoin.kv.cluster.catalog.CatalogCommand.RaiseLimits;
 import dev.quoin.kv.cluster.catalog.CatalogCommand.RecoverGroup;
 import dev.quoin.kv.cluster.catalog.CatalogCommand.RecreateGroup;
 import dev.quoin.kv.cluster.catalog.CatalogCommand.RegisterNode;
@@ -87,6 +88,9 @@ final class CatalogLog implements Supplier<Bytes> {
                         1 << 20,
                         choices.oneOf(2, CreateKeyspace.NO_LIMIT)),
                 () -> new DropKeyspace(keyspace()),
+                () ->
+                    new RaiseLimits(
+                        keyspace(), choices.oneOf(1, 480, 481, 4096), choices.oneOf(1, 16 << 20)),
                 () -> new StartMove(move()),
                 () -> new FinishStep(movingGroup(), choices.oneOf(CatalogState.Stage.values())),
                 () -> new AbandonMove(movingGroup()),

@@ -46,7 +46,7 @@ final class Choices {
     this.isLarge = isLarge;
     this.keys =
         IntStream.range(0, isLarge ? 1 : 1 + below(5))
-            .mapToObj(i -> key(i, oneOf(1, 1, 2, 467, 468, 469, 480)))
+            .mapToObj(i -> key(i, oneOf(1, 1, 2, 467, 468, 469, 480, 481, 4095, 4096)))
             .toList();
   }
 
@@ -101,7 +101,7 @@ final class Choices {
     if (!isLarge) {
       return upTo(4, this::key);
     }
-    int length = oneOf(60, 469, 480);
+    int length = oneOf(60, 469, 480, 4096);
     return IntStream.range(0, (9 << 20) / (length + 30) * (100 + below(40)) / 100)
         .mapToObj(i -> key(i, length))
         .toList();

@@ -300,7 +300,7 @@ class CodecTest {
             Map.entry("010018", "unknown command type 24"),
             Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483645)"),
             Map.entry("010002070000", "empty key"),
-            Map.entry("01000207e103", "key of 481 bytes (expected: <= 480)"),
+            Map.entry("010002078120", "key of 4097 bytes (expected: <= 4096)"),
             Map.entry("01000207026b", "key of 2 bytes is truncated: only 1 bytes remain"),
             Map.entry("01000207016b03", "condition: 3"),
             Map.entry("01000207016b0000", "1 unexpected trailing bytes"),

@@ -138,7 +138,7 @@ class NodeConfigTest {
           """
           quoin.dispatch.modle = pool  | node.conf: 1: unknown setting quoin.dispatch.modle (did you mean quoin.dispatch.model?)
           quoin.dispach.model = pool   | node.conf: 1: unknown setting quoin.dispach (did you mean quoin.dispatch?)
-          quoin.store.colour = red     | node.conf: 1: unknown setting quoin.store.colour (expected: one of data, durability, engine, keyspaces, settings, value-limit)
+          quoin.store.colour = red     | node.conf: 1: unknown setting quoin.store.colour (expected: one of data, durability, engine, key-limit, keyspaces, settings, value-limit)
           quoin.listeners.a.prot = 1   | node.conf: 1: unknown setting quoin.listeners.a.prot (expected: one of endpoint, handshake-timeout, max-connections, max-frame, settings, tls, transport, write-stall-timeout)
           quoin.dispatch.queue = many  | node.conf: 1: quoin.dispatch.queue: many (expected: a number from 1 to 1048576)
           quoin.dispatch.queue = 0     | node.conf: 1: quoin.dispatch.queue: 0 (expected: a number from 1 to 1048576)

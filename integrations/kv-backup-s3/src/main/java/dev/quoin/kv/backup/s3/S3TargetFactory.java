@@ -14,7 +14,7 @@ import java.util.Map;
  * reads the process's own environment and system properties.
  *
  * <p>To use the SDK, an application adds the runtime dependencies {@code sts} and {@code
- * url-connection-client} of the group {@code software.amazon.awssdk}, in version 2.59.7. On the
+ * url-connection-client} of the group {@code software.amazon.awssdk}, in version 2.61.10. On the
  * module path, it also needs {@code --add-modules ALL-MODULE-PATH}. Exclude {@code
  * netty-nio-client} and {@code apache5-client} from {@code sts}, to keep out a second Netty and an
  * unused HTTP client.

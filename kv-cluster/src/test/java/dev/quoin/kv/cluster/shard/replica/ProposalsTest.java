@@ -12,6 +12,7 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.LogEntry;
@@ -99,7 +100,7 @@ class ProposalsTest {
 
   @Test
   void invalidOrOversizedCommandIsRejectedBeforeProposal() {
-    Bytes key = Bytes.copyOf(new byte[481]);
+    Bytes key = Bytes.copyOf(new byte[CommandCodec.MAX_KEY_BYTES + 1]);
     assertFailed(
         group.submit(new DeleteOperation(1, key, Condition.ALWAYS)),
         ErrorCode.INVALID_ARGUMENT,
