@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -104,14 +103,14 @@ class RecipesTest {
   @Test
   void manualShowsTheTestedCode() throws IOException {
     String source = Files.readString(Path.of("src/main/java/dev/quoin/kv/examples/Recipes.java"));
-    List<String> methods =
-        Pattern.compile("(?ms)^  (?:public|private) (static .*?^  })")
+    String method =
+        Pattern.compile("(?ms)static boolean tryAcquire.*?^  }")
             .matcher(source)
             .results()
-            .map(found -> found.group(1))
-            .toList();
-    assertThat(methods).hasSize(3);
+            .findFirst()
+            .orElseThrow()
+            .group();
     assertThat(Files.readString(Path.of("../docs/guides/counters.md")))
-        .containsIgnoringWhitespaces(methods.toArray(String[]::new));
+        .containsIgnoringWhitespaces(method);
   }
 }

@@ -39,7 +39,7 @@ final class SearchCoverageTest {
               "a codec does not reach a store; TupleCodecTest tests it", "Tuple(Codec|Field)\\..*"),
           entry(
               "KeyspaceSuite and PairsTest test them",
-              "Kv\\.(create|drop)Keyspace\\(.*|(Route|Usage)\\..*|\\w+\\.usage\\(KeyRange\\)"),
+              "Kv\\.(create|drop)Keyspace\\(.*|(Route|SizeLimits|Usage)\\..*|\\w+\\.usage\\(KeyRange\\)"),
           entry("only applies a codec", "TypedKeyspace\\.(decode|encodeKey)\\(.*"),
           entry("called by TypedReadView", "ReadView\\..*|Transaction\\.page\\(.*"),
           entry("called by the streams that the search reads", "ScanIterator\\.forEachRemaining.*"),

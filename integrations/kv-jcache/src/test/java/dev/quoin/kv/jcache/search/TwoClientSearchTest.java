@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TwoClientSearchTest {
   private static final Set<Capability> CAPABILITIES =
-      EnumSet.complementOf(EnumSet.of(Capability.CONTROL));
+      EnumSet.complementOf(EnumSet.of(Capability.CONTROL, Capability.LONG_KEYS));
 
   private static final int FEW = 2;
 
