@@ -117,8 +117,8 @@
     <!-- Filled by JaCoCo in the profile "full". -->
     <argLine/>
 
-    <!-- The everyday tests. The profiles "integration", "full" and "named-tests" select others. -->
-    <excludedGroups>integration,campaign</excludedGroups>
+    <!-- The everyday tests. "simulation", "integration", "full" and "named-tests" select others. -->
+    <excludedGroups>simulation,integration,campaign</excludedGroups>
     <quoin.tck.scale>0.2</quoin.tck.scale>
     <!-- If this is empty, each random test takes a fresh seed. -->
     <quoin.tck.seed>1</quoin.tck.seed>
@@ -1224,6 +1224,14 @@
       </build>
     </profile>
     <profile>
+      <!-- The tests tagged "simulation", instead of the everyday tests. -->
+      <id>simulation</id>
+      <properties>
+        <groups>simulation</groups>
+        <excludedGroups>integration,campaign</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
       <!-- The tests tagged "integration" and those of the archives, instead of the everyday tests. -->
       <id>integration</id>
       <modules>
@@ -1240,7 +1248,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- All three tiers, with fresh seeds, all rounds of random tests and the coverage floors. -->
+      <!-- All four tiers, with fresh seeds, all rounds of random tests and the coverage floors. -->
       <id>full</id>
       <modules>
         <module>tools/kv-architecture/spring</module>

@@ -41,6 +41,12 @@ show_failures() {
   java .ci/ShowFailures.java . | shorten
 }
 
+# modules_with PATTERN: lists for Maven's -pl the modules with a test that contains the pattern.
+modules_with() {
+  grep -rlE --include='*.java' --exclude-dir=target "$1" . | sed -n 's|^\./\(.*\)/src/test/.*|\1|p' |
+    sort -u | paste -sd, -
+}
+
 project_version() {
   sed -n 's|^  <version>\(.*\)</version>.*|\1|p' pom.xml
 }

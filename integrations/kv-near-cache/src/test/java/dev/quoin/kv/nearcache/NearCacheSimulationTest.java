@@ -42,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the bound of near caches under partitions, pauses, crashes, splits and routine events. */
+@Tag("simulation")
 class NearCacheSimulationTest {
   private static final Duration BOUND = Duration.ofMillis(300);
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(200);

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three processes compete while they pause, and while their cluster is partitioned. */
+@Tag("simulation")
 class LeaderTaskSearchTest {
   @Test
   void tokensRiseForOneSeed() {

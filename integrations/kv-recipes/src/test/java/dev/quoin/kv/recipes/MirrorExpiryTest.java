@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The mirror's client has a wall clock that is decades behind that of the simulated nodes. */
+@Tag("simulation")
 class MirrorExpiryTest {
   private static final Bytes LISTED = utf8("listed");
   private static final Bytes WATCHED = utf8("watched");

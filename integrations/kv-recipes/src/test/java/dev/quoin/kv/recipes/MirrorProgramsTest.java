@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Mirrors follow the programs of the store's own search, through restarts, splits and lost history.
  */
+@Tag("simulation")
 class MirrorProgramsTest {
   /** A watch may report this expiry four seconds late. */
   private static final Duration LONG_LIFE = Duration.ofSeconds(140);

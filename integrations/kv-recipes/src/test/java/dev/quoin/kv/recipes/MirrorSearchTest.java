@@ -17,9 +17,11 @@ import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A mirror follows random writes through faults, splits, lost history and drops. */
+@Tag("simulation")
 class MirrorSearchTest {
   private static final String NAME = "mirrored";
 

@@ -15,9 +15,11 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls for many rows beside single updates of those rows. */
+@Tag("simulation")
 class BusyTableTest {
   private static final int ROWS = 600;
 

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listing and dropping tables and record stores. */
+@Tag("simulation")
 class DropAndListTest {
   private static Table<Long, Order> orders(RecordStore store) {
     return store.table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE);

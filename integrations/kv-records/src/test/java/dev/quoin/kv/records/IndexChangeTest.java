@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("simulation")
 class IndexChangeTest {
   /**
    * Returns a store whose background work never runs, so that the test decides when indexes are

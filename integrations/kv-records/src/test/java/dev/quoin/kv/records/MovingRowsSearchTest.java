@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * move rows in both directions of an index, and into and out of the selection. The model holds each
  * value that a row had, and the time in which a reader may have seen it.
  */
+@Tag("simulation")
 class MovingRowsSearchTest {
   private static final int WRITERS = 6;
   private static final int RANKS = 1_000;

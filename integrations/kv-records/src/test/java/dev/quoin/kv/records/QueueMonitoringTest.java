@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The status of a queue, the reports of its attempts and its metrics, in simulated time. */
+@Tag("simulation")
 class QueueMonitoringTest {
   private final Testbed cluster = Application.startCluster(1, RouteRule.single());
   private final List<Application> applications = new ArrayList<>();

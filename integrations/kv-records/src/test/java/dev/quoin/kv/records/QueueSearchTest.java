@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Test;
  * occurrence increments a counter of its own, which must never reach 2. Once the faults and the
  * failures of its handler have ended, it must run at every occurrence of the last schedule.
  */
+@Tag("simulation")
 class QueueSearchTest {
   private static final int PROCESSES = 3;
   private static final int EVENTS = 14;

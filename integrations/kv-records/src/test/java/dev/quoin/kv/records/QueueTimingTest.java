@@ -22,12 +22,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When jobs run, with default options and simulated time. */
+@Tag("simulation")
 class QueueTimingTest {
   private final Testbed cluster = Application.startCluster(1, RouteRule.single());
   private final List<Application> applications = new ArrayList<>();

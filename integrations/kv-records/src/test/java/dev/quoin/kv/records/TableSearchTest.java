@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
  * classes, {@link Tickets} rows that a version cannot decode, and {@link SharedConstraint} a
  * constraint that outlasts the versions of its index.
  */
+@Tag("simulation")
 class TableSearchTest {
   private static final int ROWS = 300;
   private static final int HOT_ROWS = 12;

@@ -7,8 +7,10 @@ import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class TaskStatusTest {
   @Test
   void taskIsRunningWhileItsClaimIsExtendedAndOverdueOnceThatHasEnded() {

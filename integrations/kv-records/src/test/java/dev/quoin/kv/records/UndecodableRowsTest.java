@@ -25,11 +25,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An old release changes rows that have a new enum constant, and their entries go with them. */
+@Tag("simulation")
 class UndecodableRowsTest {
   /** Returns a store whose background work never runs. */
   private static RecordStore manual(Kv kv) {

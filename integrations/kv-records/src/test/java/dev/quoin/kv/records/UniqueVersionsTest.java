@@ -19,9 +19,11 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A constraint that every release declares holds while the version of its index changes. */
+@Tag("simulation")
 class UniqueVersionsTest {
   private static final Index<String, String> EXACT = Index.unique("mail", String.class, it -> it);
   private static final Index<String, String> ANY_CASE =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.quoin.kv.cluster.raft.RandomRun.Coverage;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dquoin.tck.seed} sets the first seed, and {@code -Dquoin.tck.rounds} their number.
  */
+@Tag("simulation")
 class RandomFaultsTest {
   @Test
   void groupStaysSafeUnderRandomFaultsAndRecovers() {

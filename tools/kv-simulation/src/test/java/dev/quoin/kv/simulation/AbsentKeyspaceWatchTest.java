@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches of a keyspace that does not exist yet, or no longer. */
+@Tag("simulation")
 class AbsentKeyspaceWatchTest {
   private static final String NAME = "alerts";
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logins on a node that cannot read the accounts from a majority. */
+@Tag("simulation")
 final class AccountOutageTest {
   private final SimulationOptions options =
       SimulatedLogins.enable(SimulationOptions.defaults().shards(1));

@@ -38,11 +38,13 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a cluster does with the gets and writes that a client has batched. */
+@Tag("simulation")
 class BatchedCallsTest {
   private static final String KEYSPACE = Kv.DEFAULT_KEYSPACE;
   private static final long SESSION = 7;

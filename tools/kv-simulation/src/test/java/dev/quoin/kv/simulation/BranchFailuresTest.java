@@ -10,9 +10,11 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests transactions across shards in which a step of one branch cannot be executed. */
+@Tag("simulation")
 class BranchFailuresTest {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads beside transactions across shards. */
+@Tag("simulation")
 class BusyReadsTest {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
   private static final int WRITERS = 32;

@@ -31,9 +31,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Instances of a service that create and drop a keyspace for each day. */
+@Tag("simulation")
 class DailyKeyspacesTest {
   private static final int INSTANCES = 10;
   private static final int DAYS = 6;

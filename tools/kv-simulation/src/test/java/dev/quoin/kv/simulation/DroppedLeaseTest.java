@@ -17,11 +17,13 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lease has a lock and more entries than it remembers, and one of its keyspaces is dropped. */
+@Tag("simulation")
 class DroppedLeaseTest {
   private static final Duration TIME = Duration.ofSeconds(12);
 

@@ -14,9 +14,11 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions whose last attempt ends just before their timeout. */
+@Tag("simulation")
 class EndlessConflictsTest {
   private static final Bytes KEY = utf8("balance");
 

@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another program fills the disk of one node, and the other two carry on. */
+@Tag("simulation")
 class FilledDiskTest {
   private final ClusterDriver cluster =
       ClusterDriver.start(

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Callers without a shard map or session, such as RESP clients, whose node forwards their requests.
  */
+@Tag("simulation")
 class ForwardedRequestsTest {
   private static final int CALLERS = 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -11,9 +11,11 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A thousand buyers want the last hundred seats, and the leader of the counter's shard fails. */
+@Tag("simulation")
 class LastSeatsTest {
   private static final String NAME = "concert";
   private static final Bytes SEATS = utf8("seats");

@@ -23,12 +23,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reads of a transaction after its first, for which the leader does not consult a majority. */
+@Tag("simulation")
 class LaterReadsTest {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
   private static final List<Bytes> KEYS =

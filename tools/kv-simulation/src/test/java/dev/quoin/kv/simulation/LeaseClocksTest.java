@@ -20,11 +20,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A lease that the slowest accepted clock has started survives a move to the fastest one. */
+@Tag("simulation")
 class LeaseClocksTest {
   enum Move {
     FAILOVER,

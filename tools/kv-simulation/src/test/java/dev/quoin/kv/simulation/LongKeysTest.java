@@ -32,11 +32,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys of 4 KiB that differ only at their end, on a cluster. */
+@Tag("simulation")
 class LongKeysTest {
   private static final String PATHS = "paths";
 

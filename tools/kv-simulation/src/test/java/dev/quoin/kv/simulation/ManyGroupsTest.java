@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes, on each of which several Raft groups share one loop and one log. */
+@Tag("simulation")
 class ManyGroupsTest {
   private static final long SEED = 1;
   private static final NodeLimits LIMITS =

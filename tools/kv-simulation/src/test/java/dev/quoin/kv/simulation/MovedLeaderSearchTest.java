@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * Clients reach the shard of a stock only by the later reads of their checkouts, while its leader
  * is cut off or hands over. A majority is always healthy, so every checkout must succeed.
  */
+@Tag("simulation")
 class MovedLeaderSearchTest {
   private static final String STOCK = "stock";
   private static final String ORDERS = "orders";

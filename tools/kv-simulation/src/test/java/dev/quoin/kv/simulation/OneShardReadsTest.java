@@ -32,11 +32,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Read-only transactions and snapshots of one shard. */
+@Tag("simulation")
 class OneShardReadsTest {
   private static final String NAME = "orders";
   private static final Bytes KEY = utf8("key");

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults that leave a majority intact: single links, silent drops and wrong clocks. */
+@Tag("simulation")
 class PartialFailuresTest {
   private static final Duration DAY = Duration.ofDays(1);
 

@@ -21,8 +21,10 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class PartialSessionsTest {
   private static final int KEYS = 60;
 

@@ -30,12 +30,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A watch with previous values follows counters, so each change must replace the number before its
  * own. Only the loss of several nodes at once may end the watch.
  */
+@Tag("simulation")
 class PreviousValuesSearchTest {
   private static final String NAME = "counters";
   private static final int KEYS = 6;

@@ -19,6 +19,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class QuietWatchTest {
   @Test
   void idleWatchPromptlyReceivesChangesFromRemoteShards() {

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Running clients of a keyspace that another client drops and creates again. */
+@Tag("simulation")
 class RefillTest {
   private static final String PRICES = "prices";
   private static final Bytes KEY = utf8("offer");

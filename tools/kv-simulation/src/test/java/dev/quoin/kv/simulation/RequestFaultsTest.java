@@ -13,9 +13,11 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.Reach;
 import dev.quoin.kv.testkit.simulation.internal.RequestFaults;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("simulation")
 class RequestFaultsTest {
   private static final Bytes KEY = utf8("counter");
   private static final int INCREMENTS = 100;

@@ -12,8 +12,10 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class RestartedLearnerTest {
   private static final String JOINING = "n4";
 

@@ -19,9 +19,11 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readiness, the upgrade check, maintenance and drains, which ask the same question. */
+@Tag("simulation")
 class SafetyChecksTest {
   private static ClusterDriver start(int nodes) {
     ClusterDriver cluster =

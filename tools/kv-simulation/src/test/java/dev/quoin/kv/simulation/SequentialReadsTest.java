@@ -31,11 +31,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sequential get after each kind of call that shows an entry, while one follower is slow. */
+@Tag("simulation")
 class SequentialReadsTest {
   private static final String NAME = "settings";
   private static final Bytes KEY = utf8("limit");

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Threads that share a client with default settings, and a shard, do not pay for each other. */
+@Tag("simulation")
 class SharedClientTest {
   private static final int ROUND_TRIPS = 40;
 

@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Injects random power losses, partitions and slow syncs. In the end, all nodes must have every
  * acknowledged write in the same order, and any other write at most once.
  */
+@Tag("simulation")
 class SimCrashTest {
   private static final SimulationOptions OPTIONS = SimulationOptions.defaults().shards(3);
   private static final NodeLimits LIMITS = new NodeLimits(NodeLimits.TIGHT.bytes(), 60);

@@ -24,11 +24,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Limits on how long a transaction holds its locks. */
+@Tag("simulation")
 class SlowTransactionsTest {
   private static final TransactionId ID = new TransactionId(Long.MAX_VALUE, 1);
   private static final Operation PUT =

@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class SnapshotRenewalTest {
   private static final int SHARDS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -72,6 +72,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A split loses nothing, and clients do not notice it. */
+@Tag("simulation")
 class SplitTest {
   private static Keyspace keyspace(ClusterDriver cluster) {
     return cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions that span shards, on simulated clusters with crashes and partitions. */
+@Tag("simulation")
 class TransactionsTest {
   @Test
   @Tag("integration")

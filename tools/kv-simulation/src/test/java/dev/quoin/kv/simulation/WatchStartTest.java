@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests where a new or resumed watch of a cluster starts. */
+@Tag("simulation")
 class WatchStartTest {
   @Test
   void newWatchOmitsATransactionAcrossShardsThatHasReturned() {

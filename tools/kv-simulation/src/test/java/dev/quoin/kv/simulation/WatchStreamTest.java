@@ -28,11 +28,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The streams that a node pushes to its clients, as for gRPC and RESP, during outages. */
+@Tag("simulation")
 class WatchStreamTest {
   private static final String KEYSPACE = Kv.DEFAULT_KEYSPACE;
 

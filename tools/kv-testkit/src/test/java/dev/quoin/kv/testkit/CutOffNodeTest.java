@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients can still reach a node that is partitioned from its peers, and must not wait for it. */
+@Tag("simulation")
 class CutOffNodeTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final int READERS = 20;

@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scheduled backups of simulated clusters. */
+@Tag("simulation")
 class BackupDrillTest {
   private static void run(long seed, Step... steps) {
     try (BackupDrill drill = new BackupDrill(SimulationOptions.defaults(), seed)) {

@@ -26,8 +26,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class CapacityTest {
   /** How often a test repeats a race, because a node's catalog is out of date only briefly. */
   private static final int ROUNDS = 6;

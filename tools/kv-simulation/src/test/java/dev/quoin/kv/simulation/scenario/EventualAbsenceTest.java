@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Eventual pools with a node that is away for longer than tombstones last. Deleted entries must not
  * reappear when it returns.
  */
+@Tag("simulation")
 class EventualAbsenceTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Bytes OLD = utf8("old");

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Purges, range deletes and the replacement of a node while one node is down. */
+@Tag("simulation")
 class EventualCleanupTest {
   private static final Bytes ANY = utf8("any");
 

@@ -7,9 +7,11 @@ import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("simulation")
 class EventualDrillTest {
   @ParameterizedTest
   @EnumSource

@@ -17,9 +17,11 @@ import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Range deletes through a node that reaches only one of the two shards of an eventual pool. */
+@Tag("simulation")
 class EventualRangeFailureTest {
   private static final int KEYS = 40;
 

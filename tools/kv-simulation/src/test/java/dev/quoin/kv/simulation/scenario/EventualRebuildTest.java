@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Eventual replicas whose engines have damage that no single write repairs. The damage must stop no
  * node, and the rebuild must destroy no write.
  */
+@Tag("simulation")
 class EventualRebuildTest {
   private static final String PRECIOUS = "precious";
   private static final Bytes SHARED = utf8("shared");

@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class EventualRepairCostTest {
   private static final Bytes LARGE = Bytes.copyOf(new byte[10_000]);
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("simulation")
 class ImpatientOperatorTest {
   private static int run(long seed, Function<ClusterDriver, ImpatientOperator> operator) {
     ClusterDriver cluster = ImpatientOperator.start(SimulationOptions.defaults(), seed);

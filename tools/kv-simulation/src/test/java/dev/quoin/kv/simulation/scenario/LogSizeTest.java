@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("simulation")
 class LogSizeTest {
   @Test
   void raftLogIsTruncatedAfterAFewLargeWrites() {

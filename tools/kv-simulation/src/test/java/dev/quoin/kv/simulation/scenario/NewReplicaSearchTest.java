@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * strikes. Every answer must be complete, and a read may fail only at a node that has no filled
  * replica and reaches none. The seed chooses why the replica is new, and the fault.
  */
+@Tag("simulation")
 class NewReplicaSearchTest {
   private static final int KEYS = 2_000;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("simulation")
 class OrdinaryServiceTest {
   private static int run(SimulationOptions options, long seed, Event... events) {
     ClusterDriver cluster = RoutineEvents.start(options, seed);

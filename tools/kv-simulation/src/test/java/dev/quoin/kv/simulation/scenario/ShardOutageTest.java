@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class ShardOutageTest {
   private static int run(long seed, UnaryOperator<ClientTransport> transport) {
     try (ClusterDriver cluster = ShardOutage.start(SimulationOptions.defaults(), seed)) {

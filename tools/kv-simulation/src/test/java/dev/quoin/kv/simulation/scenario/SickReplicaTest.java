@@ -21,6 +21,7 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A damaged or stalled replica fails no read. The scrub finds the damage, and the replica is
  * rebuilt.
  */
+@Tag("simulation")
 class SickReplicaTest {
   private static Cluster node(ClusterDriver cluster, String name) {
     return Objects.requireNonNull(cluster.node(name).cluster());

@@ -18,11 +18,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node does while its copy of the catalog is behind. */
+@Tag("simulation")
 class StaleCatalogTest {
   @ParameterizedTest
   @CsvSource({"ONE_SHARD, CUT", "ALL_SHARDS, PAUSE", "ALL_SHARDS, KILL", "EVENTUAL, CUT"})

@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standalone node has room for one more snapshot exactly when it has ended one. */
+@Tag("simulation")
 class AbandonedSnapshotTest {
   private static final int MAX_OPEN = 128;
   private static final Duration LIFETIME = Duration.ofHours(1);

@@ -25,12 +25,14 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the same random programs on every kind of store, and compares each with the model. */
+@Tag("simulation")
 class ApiSearchTest {
   private static final Set<Capability> ALL = EnumSet.complementOf(EnumSet.of(Capability.LONG_KEYS));
   private static final Set<Capability> WITH_LONG_KEYS = EnumSet.allOf(Capability.class);

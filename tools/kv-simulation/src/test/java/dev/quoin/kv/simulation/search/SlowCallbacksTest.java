@@ -22,12 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bursts of asynchronous calls whose values are several times the memory budget. */
+@Tag("simulation")
 class SlowCallbacksTest {
   private static final Bytes KEY = utf8("key");
   private static final Bytes VALUE = Bytes.copyOf(new byte[200_000]);

@@ -56,6 +56,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The limits and failures of snapshots and pages. The API search checks what they return. */
+@Tag("simulation")
 class SnapshotReadsTest {
   private static final Set<String> USERS = Set.of("users");
   private static final Bytes KEY = utf8("user:1");

@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transport rejects a request with more keys than the heap can hold, before it decodes them. */
+@Tag("simulation")
 class TooManyKeysTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Response NOTHING = new Response.Entries(List.of());

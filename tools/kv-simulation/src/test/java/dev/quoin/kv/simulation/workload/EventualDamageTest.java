@@ -17,8 +17,10 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class EventualDamageTest {
   private static final Bytes KEY = utf8("cart");
   private static final Bytes VALUE = utf8("precious");

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("simulation")
 class EventualPoolTest {
   private static final int KEYS = 40;
   private static final ReadOptions QUORUM = ReadOptions.of(Consistency.QUORUM);

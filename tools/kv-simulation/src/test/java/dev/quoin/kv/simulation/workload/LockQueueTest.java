@@ -30,12 +30,14 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The order and the cost of contended locks, semaphores and elections on a healthy cluster. */
+@Tag("simulation")
 class LockQueueTest {
   private static final Duration LEASE = Duration.ofHours(1);
   private static final Duration WAIT = Duration.ofMinutes(1);

@@ -16,11 +16,13 @@ import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** During an outage, calls on a long lease end on time, and their cleanup follows afterwards. */
+@Tag("simulation")
 class LockTimeoutsTest {
   private static final Duration LEASE = Duration.ofDays(1);
   private static final Duration WAIT = Duration.ofSeconds(2);

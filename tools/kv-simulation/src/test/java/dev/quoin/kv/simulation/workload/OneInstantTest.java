@@ -27,9 +27,11 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls agree on when an entry expires, and each sees one instant, although the clocks differ. */
+@Tag("simulation")
 class OneInstantTest {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
   private static final Bytes KEY = utf8("key");

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Partitions one node of three while clients on both sides use an eventual pool. */
+@Tag("simulation")
 class PartitionTest {
   /** The length of the partition, which {@code -Dquoin.tck.seconds} overrides. */
   private static final Duration LENGTH =
