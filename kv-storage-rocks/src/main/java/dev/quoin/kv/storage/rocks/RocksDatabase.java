@@ -20,6 +20,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.ConfigOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DbPath;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -49,6 +50,12 @@ record RocksDatabase(
 
   /** The table format of RocksDB 8.6 and later. Older formats use more memory and check less. */
   private static final int TABLE_FORMAT = 6;
+
+  /**
+   * If keys share long prefixes, a file's index takes tens of MiB. In one piece, it would not fit
+   * into a shard of the cache, and each get would read all of it.
+   */
+  private static final int INDEX_PARTITION_BYTES = 256 << 10;
 
   private static final int ARENA_BLOCK_BYTES = 128 << 10;
 
@@ -174,6 +181,8 @@ record RocksDatabase(
             .setFormatVersion(TABLE_FORMAT)
             .setChecksumType(ChecksumType.kXXH3)
             .setBlockSize(options.blockBytes())
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setMetadataBlockSize(INDEX_PARTITION_BYTES)
             .setBlockCache(resources.cache())
             // Keep indexes and filters in the cache, so that memory use is bounded.
             .setCacheIndexAndFilterBlocks(true)

@@ -1,0 +1,56 @@
+package dev.quoin.kv.storage.rocks;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+class RocksLongKeysTest {
+  private static final int KEYS = 4_000;
+  private static final int GETS = 100;
+
+  @TempDir Path dir;
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void getDoesNotReadTheWholeIndexOfKeysWithALongCommonPrefix() throws IOException {
+    try (RocksResources resources = new RocksResources(1 << 20, 1 << 20);
+        RocksEngine engine =
+            RocksEngine.open(
+                RocksOptions.builder(dir)
+                    .resources(resources)
+                    .compression(RocksOptions.Compression.NONE)
+                    .build())) {
+      Table table = engine.table("t");
+      for (int i = 0; i < KEYS; i++) {
+        engine.put(table, key(i), utf8("v"), Durability.BUFFERED);
+      }
+      engine.compact();
+
+      long before = bytesRead();
+      for (int i = 0; i < GETS; i++) {
+        assertThat(engine.get(table, key(i * KEYS / GETS))).isEqualTo(utf8("v"));
+      }
+
+      assertThat((bytesRead() - before) / GETS).isLessThan(1 << 20);
+    }
+  }
+
+  private static Bytes key(int number) {
+    return utf8("x".repeat(4_090) + (100_000 + number));
+  }
+
+  private static long bytesRead() throws IOException {
+    String first = Files.readAllLines(Path.of("/proc/thread-self/io")).getFirst();
+    return Long.parseLong(first.replace("rchar: ", ""));
+  }
+}
