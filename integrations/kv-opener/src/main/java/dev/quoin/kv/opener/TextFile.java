@@ -1,6 +1,5 @@
 package dev.quoin.kv.opener;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.commons.io.ByteOrderMark;
@@ -12,15 +11,12 @@ public final class TextFile {
   private TextFile() {}
 
   /** Decodes a whole file, without its mark. Malformed input becomes U+FFFD. */
-  @SuppressWarnings(
-      "deprecation") // An application may bring Commons IO 2.11, which has no builder.
   public static String decode(byte[] file) {
     try (BOMInputStream in =
-        new BOMInputStream(
-            new ByteArrayInputStream(file),
-            ByteOrderMark.UTF_8,
-            ByteOrderMark.UTF_16BE,
-            ByteOrderMark.UTF_16LE)) {
+        BOMInputStream.builder()
+            .setByteArray(file)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16BE, ByteOrderMark.UTF_16LE)
+            .get()) {
       return IOUtils.toString(in, in.hasBOM() ? in.getBOMCharsetName() : "UTF-8");
     } catch (IOException e) {
       throw new UncheckedIOException(e);

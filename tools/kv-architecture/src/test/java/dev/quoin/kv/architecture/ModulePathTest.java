@@ -1,11 +1,14 @@
 package dev.quoin.kv.architecture;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,9 +22,9 @@ final class ModulePathTest {
   /** The jars on the module path. LMDB's native jar has no valid module name. */
   private static final Pattern ON_THE_PATH =
       Pattern.compile(
-          ".*/(kv-(api|spi|internal|cluster|opentelemetry|http|json|records|recipes|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
+          ".*/(kv-(api|spi|internal|cluster|opentelemetry|http|json|records|recipes|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|listener|resp|transport-netty)/target/.*"
               + "|(jspecify|opentelemetry-(api|context|common)|slf4j-api|resilience4j-[a-z]+|netty-[a-z-]+|config|microraft|rocksdbjni"
-              + "|lmdbjava|jnr-[a-z0-9]+|jffi|asm|jackson-[a-z0-9-]+|guice|jakarta.inject-api|guava|failureaccess|aopalliance|jose4j|cron-utils)-[0-9][^/]*\\.jar)");
+              + "|lmdbjava|jnr-[a-z0-9]+|jffi|asm|jackson-[a-z0-9-]+|guice|jakarta.inject-api|guava|failureaccess|aopalliance|jose4j|cron-utils|commons-io)-[0-9][^/]*\\.jar)");
 
   private static final Pattern SHADED = Pattern.compile(".*netty-shaded.*");
 
@@ -184,6 +187,41 @@ final class ModulePathTest {
     String store = directory.resolve("carts").toString();
     assertThat(start(image.resolve("bin/java").toString(), "-m", "cart/cart.Cart", store))
         .isEqualTo("full\n");
+  }
+
+  @Test
+  void jcacheReadsItsSettingsWithOnlyTheModulesThatTheManualLists() throws Exception {
+    List<String> jars =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(place -> place.matches(".*/(kv-opener|kv-jcache|cache-api)-[0-9][^/]*\\.jar"))
+            .toList();
+    assumeTrue(jars.size() == 3, "automatic modules are jars, which \"mvn verify\" builds");
+    Path program =
+        Files.writeString(
+            directory.resolve("Caches.java"),
+            """
+            import java.nio.file.Path;
+            import javax.cache.Caching;
+            import javax.cache.configuration.MutableConfiguration;
+
+            void main() {
+              var settings = Path.of("cache.properties").toUri();
+              try (var manager = Caching.getCachingProvider().getCacheManager(settings, null)) {
+                manager.createCache("users", new MutableConfiguration<>()).put("a", "1");
+              }
+            }
+            """);
+    Files.writeString(directory.resolve("cache.properties"), "quoin.data=caches", UTF_16);
+    String path =
+        Stream.concat(jars.stream(), Stream.of(modulePath().split(File.pathSeparator, -1)))
+            .filter(place -> !place.contains("commons-io"))
+            .collect(Collectors.joining(File.pathSeparator));
+    String modules =
+        "--add-modules=java.cache,dev.quoin.kv.core,dev.quoin.kv.storage.mmap,"
+            + "dev.quoin.kv.client,dev.quoin.kv.transport.netty";
+
+    assertThat(run("java", "-p", path, modules, "" + program)).isEmpty();
+    assertThat(directory.resolve("caches")).isNotEmptyDirectory();
   }
 
   /** kv-transport-grpc always runs on the class path, and uses kv-internal. */

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -125,7 +126,13 @@ final class ShellLinesTest {
   void commandsAndOptionsOfTheLatestReleaseRemainUnlessTheChangelogRemovesThem()
       throws IOException {
     Manual released = Manual.released();
+    String changelog = Files.readString(Path.of("../../CHANGELOG.md"));
+    Predicate<String> isRemoved = flag -> changelog.contains("Remove `" + flag + "`");
     assertThat(callsOf(released))
+        .filteredOn(call ->
+            Stream.of(words(call.words()))
+                .filter(word -> word.startsWith("--"))
+                .noneMatch(isRemoved))
         .isNotEmpty()
         .allSatisfy(this::everyCliExampleInTheManualParsesWithoutError);
 
@@ -136,8 +143,7 @@ final class ShellLinesTest {
     Set<String> flags = new TreeSet<>();
     collectFlags(ALL.getCommandSpec(), flags);
     missing.removeAll(flags);
-    String changelog = Files.readString(Path.of("../../CHANGELOG.md"));
-    assertThat(missing).allMatch(flag -> changelog.contains("Remove `" + flag + "`"));
+    assertThat(missing).allMatch(isRemoved);
   }
 
   @Test
