@@ -1,7 +1,10 @@
 package dev.quoin.kv.opener;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.input.BOMInputStream;
@@ -17,7 +20,7 @@ public final class TextFile {
             .setByteArray(file)
             .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16BE, ByteOrderMark.UTF_16LE)
             .get()) {
-      return IOUtils.toString(in, in.hasBOM() ? in.getBOMCharsetName() : "UTF-8");
+      return IOUtils.toString(in, in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -48,7 +48,6 @@ public final class FirstUse implements Interceptor {
   }
 
   private @Nullable String pendingKeyspace(Request request) {
-    String name;
     if (request instanceof Request.Transact transaction) {
       return Stream.concat(
               transaction.checks().stream().map(check -> check.keyspace()),
@@ -56,13 +55,13 @@ public final class FirstUse implements Interceptor {
           .filter(pending::contains)
           .findFirst()
           .orElse(null);
-    } else if (request instanceof Request.SetCapacity capacity) {
-      name = capacity.name();
-    } else if (request instanceof Request.RaiseLimits raise) {
-      name = raise.name();
-    } else {
-      name = request.keyspace();
     }
+    String name =
+        switch (request) {
+          case Request.SetCapacity capacity -> capacity.name();
+          case Request.RaiseLimits raise -> raise.name();
+          default -> request.keyspace();
+        };
     return name != null && pending.contains(name) ? name : null;
   }
 

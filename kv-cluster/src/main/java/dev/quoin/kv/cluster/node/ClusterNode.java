@@ -467,7 +467,7 @@ public final class ClusterNode implements Cluster {
   public @Nullable Boolean holdsLongKeys(CatalogState.Node node) {
     NodeHeartbeat last =
         node.name().equals(node()) ? heartbeat() : peerNodes.lastHeartbeats().get(node.name());
-    return last == null || last.identity().disk() != node.disk() ? null : last.holdsLongKeys();
+    return (last == null || last.identity().disk() != node.disk()) ? null : last.holdsLongKeys();
   }
 
   @Override

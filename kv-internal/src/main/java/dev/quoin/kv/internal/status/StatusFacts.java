@@ -155,6 +155,7 @@ public record StatusFacts(Map<String, String> all) {
   }
 
   private List<String> list(String name) {
-    return all.get(name) instanceof String text ? List.of(text.split(",", -1)) : List.of();
+    String text = all.get(name);
+    return text == null ? List.of() : List.of(text.split(",", -1));
   }
 }

@@ -1,9 +1,12 @@
 package dev.quoin.kv.server.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quoin.kv.spi.internal.Internal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.input.BOMInputStream;
@@ -23,7 +26,7 @@ public final class TextFile {
             ByteOrderMark.UTF_8,
             ByteOrderMark.UTF_16BE,
             ByteOrderMark.UTF_16LE)) {
-      return IOUtils.toString(in, in.hasBOM() ? in.getBOMCharsetName() : "UTF-8");
+      return IOUtils.toString(in, in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -209,7 +209,8 @@ final class Responses {
     described
         .facts()
         .forEach((name, value) -> sent.addFactsBuilder().setName(name).setValue(value));
-    if (described.status() instanceof MemberStatus status) {
+    MemberStatus status = described.status();
+    if (status != null) {
       sent.getStatusBuilder()
           .setEpoch(status.epoch())
           .setFeatureLevel(status.featureLevel())

@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.simulation.workload.DirectClients;
-import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.message.Request.NodeChange;
@@ -138,9 +137,8 @@ final class ImpatientOperator {
       case READINESS -> members.stream().allMatch(isReady);
       case UPGRADE_CHECK ->
           members.stream()
-              .allMatch(each ->
-                  each.facts().member() instanceof MemberStatus status
-                      && status.stopObstacles().isEmpty());
+              .map(each -> each.facts().member())
+              .allMatch(status -> status != null && status.stopObstacles().isEmpty());
       case MAINTENANCE ->
           isAccepted(new Request.Administer(Action.BEGIN_MAINTENANCE, node.name, 0));
     };
