@@ -217,7 +217,7 @@ final class ModulePathTest {
             .filter(place -> !place.contains("commons-io"))
             .collect(Collectors.joining(File.pathSeparator));
     String modules =
-        "--add-modules=java.cache,dev.quoin.kv.core,dev.quoin.kv.storage.mmap,"
+        "--add-modules=cache.api,dev.quoin.kv.core,dev.quoin.kv.storage.mmap,"
             + "dev.quoin.kv.client,dev.quoin.kv.transport.netty";
 
     assertThat(run("java", "-p", path, modules, "" + program)).isEmpty();
