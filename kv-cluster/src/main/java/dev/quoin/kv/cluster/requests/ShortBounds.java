@@ -31,12 +31,12 @@ final class ShortBounds {
       case Request.ReadSnapshot read -> wouldChange(read.read());
       case Request.Revalidate revalidate ->
           revalidate.ranges().stream().anyMatch(ShortBounds::isLong);
-      default -> request.range() instanceof KeyRange range && isLong(range);
+      default -> isLong(request.range());
     };
   }
 
-  private static boolean isLong(KeyRange range) {
-    return isLong(range.from()) || isLong(range.to());
+  private static boolean isLong(@Nullable KeyRange range) {
+    return range != null && (isLong(range.from()) || isLong(range.to()));
   }
 
   private static boolean isLong(@Nullable Bytes bound) {
