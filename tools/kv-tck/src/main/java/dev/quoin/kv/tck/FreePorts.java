@@ -20,10 +20,11 @@ import java.util.stream.IntStream;
  * exits.
  */
 public final class FreePorts {
-  private static final int FIRST = 10_000;
+  /** The servers of the JCache TCK listen on ports from 10,000 to 10,011. */
+  private static final int FIRST = 10_200;
 
   /** The size of the range. Higher ports are for {@code kv dev --port 0}, which takes no locks. */
-  private static final int COUNT = 10_000;
+  private static final int COUNT = 9_800;
 
   private static final int BLOCK_SIZE = 100;
 
