@@ -56,9 +56,8 @@ public record NodeHeartbeat(
   private static final int FORMAT = 1;
 
   // Nodes up to preview 14 reject extra fields, so these values are sent as entries of the
-  // catchingUp map, under negative group numbers. This release ignores extra fields, so the next
-  // one
-  // can append its own.
+  // catchingUp map, under negative group numbers. This release ignores extra fields, so the
+  // next one can append its own.
   private static final long FEATURE_LEVEL = -1;
   private static final long SYSTEM_MILLIS = -2;
   private static final long LEAD_MILLIS = -3;
