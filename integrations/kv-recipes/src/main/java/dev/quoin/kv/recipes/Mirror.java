@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The map is eventually consistent: it shows a write a moment after the write has returned, and
  * the writes of a batch or a transaction one by one. It hides an entry when it expires by the
- * store's clock, even while the store is unreachable. An entry that a lease owns stays until the
- * store removes it.
+ * store's clock, even while the store is unreachable. A slow listener delays expiries as it does
+ * other changes. An entry that a lease owns stays until the store removes it.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -312,15 +312,19 @@ public final class Mirror<K, V> implements AutoCloseable {
     TypedEntry<K, V> entry = after == null ? null : after.decoded();
     try {
       if (entry != null) {
-        listener.accept(entry.key(), Optional.of(entry.value()));
+        call(entry.key(), Optional.of(entry.value()));
       } else if (known != null) {
-        listener.accept(known.key(), Optional.empty());
+        call(known.key(), Optional.empty());
       }
     } catch (RuntimeException | Error e) {
       LOG.log(Level.WARNING, "the listener of " + this + " failed", e);
     }
     // An interrupt that the listener has left behind would end the mirror.
     var _ = Thread.interrupted();
+  }
+
+  private void call(K key, Optional<V> value) {
+    Objects.requireNonNull(feed).pauseFor(() -> listener.accept(key, value));
   }
 
   private void failed(Throwable failure) {

@@ -35,6 +35,9 @@ final class RangeFeed implements AutoCloseable {
   /** More than the clocks of a cluster's nodes may differ. */
   private static final long MAX_STEP_BACK_MILLIS = 5_000;
 
+  /** A feed that is further behind asks the store without waiting, to catch up at once. */
+  private static final long MAX_BEHIND_MILLIS = 50;
+
   private final Keyspace keyspace;
   private final KeyRange range;
   private final Clock clock;
@@ -42,8 +45,13 @@ final class RangeFeed implements AutoCloseable {
   private final boolean hasExpiries;
   private volatile @Nullable WatchAnswer answer;
 
-  /** The estimate of the store's time at the last response. An expired entry must not return. */
+  /** An earlier result of {@link #storeMillis}. An expired entry must not return. */
   private volatile long minStoreMillis;
+
+  /** How much of the store's time has passed in which it may have made undelivered changes. */
+  private volatile long behindMillis;
+
+  private volatile boolean isPaused;
 
   /** Stands in for {@link #answer} if the application has wrapped the watch. */
   private volatile long heardNanos;
@@ -103,18 +111,26 @@ final class RangeFeed implements AutoCloseable {
 
   /** Like {@link Watch#next}. Also fails with HISTORY_GONE if expired entries may have returned. */
   Optional<Change> next(Duration timeout) {
-    Optional<Change> change = watch.next(timeout);
+    Optional<Change> change;
+    try {
+      change = watch.next(behindMillis > MAX_BEHIND_MILLIS ? Duration.ZERO : timeout);
+    } catch (KvException e) {
+      // Entries must also expire during an outage.
+      behindMillis = 0;
+      throw e;
+    }
+    minStoreMillis = storeMillis();
     WatchAnswer before = answer;
     WatchAnswer latest = lastAnswer(watch);
     if (before == null || latest == null) {
       // A change may have been buffered for long, so it shows only that the store was there then.
       long age = change.map(it -> clock.wallMillis() - it.time().toEpochMilli()).orElse(0L);
       heardNanos = clock.nanos() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, age));
-    } else if (!latest.equals(before)) {
-      if (latest.storeMillis() < before.storeMillis() - MAX_STEP_BACK_MILLIS) {
-        throw KvException.notApplied(ErrorCode.HISTORY_GONE, "the store's clock was set back");
-      }
-      minStoreMillis = storeMillis();
+    } else if (latest.storeMillis() < before.storeMillis() - MAX_STEP_BACK_MILLIS) {
+      throw KvException.notApplied(ErrorCode.HISTORY_GONE, "the store's clock was set back");
+    } else {
+      long nowMillis = latest.storeMillisNow();
+      behindMillis = change.map(it -> Math.max(0, nowMillis - it.time().toEpochMilli())).orElse(0L);
       answer = latest;
     }
     backlogMillis =
@@ -140,10 +156,31 @@ final class RangeFeed implements AutoCloseable {
     }
   }
 
-  /** Returns a time that the store's clock has reached. Valid only if entries have expiries. */
+  /**
+   * Returns the store's time up to which the changes have been delivered, or would have been if the
+   * store were reachable. Valid only if entries have expiries.
+   */
   long storeMillis() {
     WatchAnswer last = answer;
-    return last == null ? 0 : Math.max(minStoreMillis, last.storeMillisNow());
+    return last == null || isPaused
+        ? minStoreMillis
+        : Math.max(minStoreMillis, last.storeMillisNow() - behindMillis);
+  }
+
+  /**
+   * Stops {@link #storeMillis} while a task runs. No change is read meanwhile, so an entry that
+   * reaches its expiry may have been renewed.
+   */
+  void pauseFor(Runnable task) {
+    WatchAnswer last = answer;
+    minStoreMillis = storeMillis();
+    isPaused = true;
+    try {
+      task.run();
+    } finally {
+      behindMillis = last == null ? 0 : Math.max(0, last.storeMillisNow() - minStoreMillis);
+      isPaused = false;
+    }
   }
 
   /** Returns the time since the store last responded, plus the age of the change that it sent. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,41 @@ class MirrorExpiryTest {
       testbed.until("the late change", () -> mirror.asMap().size() == 2);
       assertThat(mirror.isCurrent()).isFalse();
       testbed.until("the mirror to catch up", mirror::isCurrent);
+    }
+  }
+
+  @Test
+  void entryThatIsRenewedWhileTheListenerBlocksStays() {
+    Expiry expiry = Expiry.after(Duration.ofSeconds(3));
+    tokens.put(LISTED, VALUE, expiry);
+    AtomicReference<Mirror<Bytes, Bytes>> started = new AtomicReference<>();
+    List<Boolean> wasShown = new ArrayList<>();
+    try (Mirror<Bytes, Bytes> mirror =
+        Mirror.of(reader.kv().keyspace("tokens"), KeyRange.all())
+            .platform(reader.platform())
+            .onChange((key, value) -> {
+              if (value.isEmpty()) {
+                removals.add(key);
+              }
+              for (int i = 0; key.equals(WATCHED) && i < 8; i++) {
+                tokens.put(LISTED, VALUE, expiry);
+                testbed.run(Duration.ofSeconds(1));
+                wasShown.add(started.get().asMap().containsKey(LISTED));
+              }
+            })
+            .start()) {
+      started.set(mirror);
+      testbed.until("the listing", mirror::isCurrent);
+      tokens.put(WATCHED, VALUE);
+      testbed.until("the mirror to catch up", () -> wasShown.size() == 8 && mirror.isCurrent());
+
+      assertThat(wasShown).containsOnly(true);
+      assertThat(mirror.asMap()).containsKey(LISTED);
+      assertThat(removals).isEmpty();
+
+      testbed.run(Duration.ofMillis(2_500));
+      assertThat(mirror.asMap()).containsOnlyKeys(WATCHED);
+      testbed.until("the listener", () -> removals.equals(List.of(LISTED)));
     }
   }
 
