@@ -16,6 +16,7 @@ import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.internal.call.KeyspaceChanges;
 import dev.quoin.kv.internal.call.SnapshotView;
 import dev.quoin.kv.internal.lease.Leases;
@@ -31,6 +32,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -183,7 +185,9 @@ public final class EmbeddedKv implements Kv {
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    return SnapshotView.run(this, keyspaces, lifetime, work);
+    Objects.requireNonNull(work, "work");
+    return SnapshotView.<T>run(
+        this, keyspaces, lifetime, view -> HeldSnapshots.<T>inRead(() -> work.apply(view)));
   }
 
   @Override

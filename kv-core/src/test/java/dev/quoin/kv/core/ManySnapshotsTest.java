@@ -2,6 +2,7 @@ package dev.quoin.kv.core;
 
 import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -80,6 +81,34 @@ class ManySnapshotsTest {
 
     assertThat(results).containsExactly(ErrorCode.CANCELLED, 1, 2, 3);
     assertThat(kv.store().snapshots.size()).isEqualTo(127);
+  }
+
+  /** Opens reads within each other until one fails, and returns their number. */
+  private int nest() {
+    try {
+      return kv.read(Set.of("orders"), _ -> 1 + nest());
+    } catch (KvException e) {
+      assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED);
+      return 0;
+    }
+  }
+
+  @Test
+  void readWithinAReadHasFurtherPlacesAndNeverWaits() throws Exception {
+    snapshots.execute(new Request.CloseSnapshot(open.getFirst()), HOUR);
+    List<Thread> waiting = new ArrayList<>();
+
+    int depth =
+        kv.read(
+            Set.of("orders"),
+            _ -> {
+              waiting.add(assertDoesNotThrow(() -> reader(0)));
+              return nest();
+            });
+
+    assertThat(depth).isEqualTo(128);
+    waiting.getFirst().join();
+    assertThat(results).containsExactly(0);
   }
 
   @Test

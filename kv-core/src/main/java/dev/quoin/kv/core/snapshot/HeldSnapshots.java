@@ -39,6 +39,9 @@ public final class HeldSnapshots implements AutoCloseable {
   /** A quarter of LMDB's readers. */
   private static final int MAX_OPEN = 128;
 
+  /** Bound while the function of an embedded read runs. */
+  private static final ScopedValue<Boolean> IN_READ = ScopedValue.newInstance();
+
   /** The last places are kept for users who hold few snapshots, so that no user takes them all. */
   private static final int RESERVED = 16;
 
@@ -120,6 +123,14 @@ public final class HeldSnapshots implements AutoCloseable {
   }
 
   /**
+   * Runs the function of an embedded read. A snapshot that it opens does not wait, because every
+   * place may belong to a read that would wait too. Such snapshots have as many places again.
+   */
+  public static <T extends @Nullable Object> T inRead(Supplier<T> function) {
+    return ScopedValue.where(IN_READ, true).call(function::get);
+  }
+
+  /**
    * Runs {@code opening}, and repeats it whenever it has found no room and a snapshot has ended.
    * Callers are served in order. A node must not call this, because a request that waits would
    * delay the one that frees a place.
@@ -127,6 +138,9 @@ public final class HeldSnapshots implements AutoCloseable {
    * @throws KvException OVERLOADED after {@code nanos}; CANCELLED if the thread is interrupted
    */
   public <T> T openInTurn(long nanos, Supplier<T> opening) {
+    if (IN_READ.isBound()) {
+      return opening.get();
+    }
     Clock realTime = Platform.system().clock();
     long began = realTime.nanos();
     T opened = waiters.isEmpty(this) ? tryOpen(opening) : null;
@@ -212,7 +226,7 @@ public final class HeldSnapshots implements AutoCloseable {
 
   private synchronized void checkRoom(long rangeBytes) {
     long used = budget.usedBytes.get();
-    if (open.size() >= MAX_OPEN
+    if (open.size() >= (IN_READ.isBound() ? 2 * MAX_OPEN : MAX_OPEN)
         || (used > 0 && used + rangeBytes > Share.SNAPSHOT_RANGES.of(budget.heap))) {
       throw noRoom();
     }
