@@ -27,6 +27,8 @@ public final class RecordKeys {
   private static final Pattern ROW_OR_LIST =
       Pattern.compile("(?s)(" + TAG_AND_NAME + ")(?:\\x00.+|" + TableLayout.LIST_SUFFIX + "\\x00)");
 
+  private static final Pattern INDEX_KEY = Pattern.compile("(" + TAG_AND_NAME + ")/");
+
   private static final Bytes LIST_END = Bytes.utf8(TableLayout.LIST_SUFFIX + "\0");
 
   private RecordKeys() {}
@@ -46,6 +48,15 @@ public final class RecordKeys {
     }
     Matcher match = ROW_OR_LIST.matcher(latin1(key));
     return match.matches() ? key.slice(0, match.end(1)).concat(LIST_END) : null;
+  }
+
+  /** Like {@link #listKeyOf}, given one of the {@linkplain #indexKeysOf keys of its indexes}. */
+  public static @Nullable Bytes listKeyOfIndexKey(Bytes key) {
+    if (!hasTag(key)) {
+      return null;
+    }
+    Matcher match = INDEX_KEY.matcher(latin1(key));
+    return match.lookingAt() ? key.slice(0, match.end(1)).concat(LIST_END) : null;
   }
 
   /** Returns the range of a table's rows, given the key of its list. */

@@ -19,13 +19,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Keeps a load from changing a table that has indexes, whose entries it cannot compute. The rows of
  * such a table, and its list of indexes, must be stored already. Not thread-safe.
  *
  * <p>A table without rows has nothing to protect, so the load removes what is left of it. The file
- * then brings its own indexes, or the application builds them.
+ * then brings its own indexes, or the application builds them. That happens before the first key of
+ * an index is written, since a file that was sorted again may have those before the rows.
  */
 final class IndexedRows {
   private static final int KEYS_PER_DELETE = 512;
@@ -38,6 +40,9 @@ final class IndexedRows {
 
   /** The lists that the other tables had when the load reached them, by their keys. */
   private final Map<Bytes, Bytes> existing = new HashMap<>();
+
+  /** The tables in which a row has been found, by the keys of their lists. */
+  private final Set<Bytes> filled = new HashSet<>();
 
   IndexedRows(Kv kv, Keyspace keyspace) {
     this.kv = kv;
@@ -52,14 +57,19 @@ final class IndexedRows {
   /** Throws if the next records must not be written. */
   void check(List<FileRecord> records) {
     Map<Bytes, List<FileRecord>> byTable = new HashMap<>();
+    Set<Bytes> withIndexKeys = new HashSet<>();
     for (FileRecord record : records) {
       Bytes list = RecordKeys.listKeyOf(record.key());
       if (list != null && !created.contains(list)) {
         byTable.computeIfAbsent(list, first -> new ArrayList<>()).add(record);
       }
+      Bytes indexed = record.key().equals(list) ? list : RecordKeys.listKeyOfIndexKey(record.key());
+      if (indexed != null) {
+        withIndexKeys.add(indexed);
+      }
     }
     try {
-      readLists(byTable.keySet());
+      readLists(Stream.concat(byTable.keySet().stream(), withIndexKeys.stream()));
       List<FileRecord> guarded = new ArrayList<>();
       byTable.forEach((list, ofTable) -> {
         Bytes stored = existing.get(list);
@@ -71,6 +81,7 @@ final class IndexedRows {
         }
       });
       requireStored(guarded);
+      withIndexKeys.forEach(this::createIfEmpty);
     } catch (KvException e) {
       throw e.code() != ErrorCode.FORBIDDEN
           ? e
@@ -79,8 +90,12 @@ final class IndexedRows {
     }
   }
 
-  private void readLists(Set<Bytes> lists) {
-    List<Bytes> unread = lists.stream().filter(list -> !existing.containsKey(list)).toList();
+  private void readLists(Stream<Bytes> lists) {
+    List<Bytes> unread =
+        lists
+            .distinct()
+            .filter(list -> !existing.containsKey(list) && !created.contains(list))
+            .toList();
     Map<Bytes, Entry> found = read(unread);
     for (Bytes list : unread) {
       Entry entry = found.get(list);
@@ -96,19 +111,30 @@ final class IndexedRows {
     Map<Bytes, Entry> stored = read(records.stream().map(FileRecord::key).toList());
     for (FileRecord record : records) {
       Entry entry = stored.get(record.key());
-      if (entry != null && entry.value().equals(record.value())) {
-        continue;
-      }
       Bytes list = Objects.requireNonNull(RecordKeys.listKeyOf(record.key()));
-      if (!created.contains(list)) {
-        if (!removeIfEmpty(list)) {
+      if (entry == null || !entry.value().equals(record.value())) {
+        createIfEmpty(list);
+        if (!created.contains(list)) {
           throw new UsageException(
               "%s differs from the file, and a load cannot update its indexes; write the rows with the table's putAll, or empty the table with Table.drop or kv del --prefix, and load the file again"
                   .formatted(RecordKeys.describeTable(list)));
         }
-        existing.remove(list);
-        created.add(list);
+      } else if (!record.key().equals(list)) {
+        filled.add(list);
       }
+    }
+  }
+
+  /** Lets this load create a table anew, unless it has a row. */
+  private void createIfEmpty(Bytes list) {
+    if (created.contains(list) || filled.contains(list)) {
+      return;
+    }
+    if (removeIfEmpty(list)) {
+      existing.remove(list);
+      created.add(list);
+    } else {
+      filled.add(list);
     }
   }
 

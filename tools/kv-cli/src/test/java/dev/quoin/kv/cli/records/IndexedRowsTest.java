@@ -145,6 +145,31 @@ class IndexedRowsTest {
   }
 
   @Test
+  void dumpWithItsEntriesFirstLoadsIntoATableWhoseRowsWereAllDeleted() throws IOException {
+    Files.write(file, Files.readAllLines(file).reversed());
+    withTable(users -> users.byKey().all().deleteAll());
+    load();
+    assertIndexed(ROWS);
+
+    // This leaves entries that equal those of the file.
+    kv.succeed("del", "--readable", "--prefix", ROWS_ONLY, "--yes", "--data", store);
+    load();
+    assertIndexed(ROWS);
+  }
+
+  @Test
+  void dumpOfAnEmptyTableRemovesTheEntriesOfDeletedRows() {
+    withTable(users -> users.byKey().all().deleteAll());
+    dump("{shop}");
+    withTable(users -> users.insert(-1L, "later"));
+    kv.succeed("del", "--readable", "--prefix", ROWS_ONLY, "--yes", "--data", store);
+
+    load();
+
+    assertIndexed(0);
+  }
+
+  @Test
   void listIsNotWrittenAfterAnEarlierRecordHasFailed() throws IOException {
     store = directory.resolve("other");
     // A record that expires makes each record of its chunk a separate put, as in a cluster.
