@@ -20,10 +20,9 @@ import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedWithParams;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 
 /** Selects the annotations that {@link PolymorphicJsonCodec} honors. */
-final class Annotations extends JacksonAnnotationIntrospector {
+final class Annotations extends AnnotationMeanings {
   private static final long serialVersionUID = 1L;
 
   /** These would replace the checksum, or change a form that it cannot see. */

@@ -17,7 +17,7 @@ import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
  * Uses the names that {@code -parameters} has recorded only to read a class that would otherwise be
  * unreadable. So the {@linkplain StoredFormat stored format} does not depend on that flag.
  */
-final class ParameterNames extends JacksonAnnotationIntrospector {
+final class ParameterNames extends AnnotationMeanings {
   private static final long serialVersionUID = 1L;
 
   /** Finds only the names that {@code ConstructorProperties} declares. */

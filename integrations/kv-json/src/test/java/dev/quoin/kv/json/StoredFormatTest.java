@@ -4,6 +4,8 @@ import static dev.quoin.kv.json.RandomRows.contents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -16,7 +18,10 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.tck.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
@@ -49,8 +54,24 @@ final class StoredFormatTest {
     assertThat(PackageVersion.VERSION).hasToString(System.getProperty("quoin.jackson.version"));
   }
 
+  record Durations(
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER_INT) Duration whole,
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER_FLOAT) Duration fraction,
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER_INT, pattern = "MILLIS") Duration millis,
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER_INT) List<Duration> list,
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER_INT) Optional<Duration> maybe) {}
+
+  @JsonInclude(value = JsonInclude.Include.NON_EMPTY, content = JsonInclude.Include.NON_EMPTY)
+  record Contents(
+      Map<String, String> map,
+      Optional<String> maybe,
+      @JsonInclude(content = JsonInclude.Include.NON_EMPTY) Map<String, String> own) {}
+
+  /** These have no samples of preview 14. */
+  static final List<Class<?>> ANNOTATED = List.of(Durations.class, Contents.class);
+
   @ParameterizedTest
-  @FieldSource("dev.quoin.kv.json.Rows#ALL")
+  @FieldSource({"dev.quoin.kv.json.Rows#ALL", "ANNOTATED"})
   <T> void bothVersionsWriteTheSameBytesAndReadThemAlike(Class<T> type) throws IOException {
     RandomRows rows = new RandomRows(new Random(Seeds.next(type.getSimpleName())));
     Codec<T> codec = JsonCodec.of(type);
@@ -99,6 +120,13 @@ final class StoredFormatTest {
       assertThat(e).isInstanceOfAny(IOException.class, UncheckedIOException.class);
       return "unreadable";
     }
+  }
+
+  @Test
+  void bothVersionsKeepTheEmptyValuesInTheMapOfAnAnnotatedClass() throws IOException {
+    Contents row = new Contents(Map.of("a", ""), Optional.of(""), Map.of("a", ""));
+    assertThat(JsonCodec.of(Contents.class).encode(row).toUtf8())
+        .isEqualTo(JACKSON_2.writeValueAsString(row));
   }
 
   @Test
