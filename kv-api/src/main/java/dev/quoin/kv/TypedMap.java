@@ -85,7 +85,15 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         return new Change<>(before, before);
       }
       boolean applies = when.test(before);
-      V after = applies ? next.apply(before) : before;
+      V after;
+      try {
+        after = applies ? next.apply(before) : before;
+      } catch (RuntimeException e) {
+        if (durable != null && !(e instanceof KvException)) {
+          durable.awaitDurableBefore(e, List.of(keyspace.encodeKey(key)));
+        }
+        throw e;
+      }
       if (!applies || (found == null && after == null)) {
         if (durable != null) {
           durable.awaitDurable(List.of(keyspace.encodeKey(key)));

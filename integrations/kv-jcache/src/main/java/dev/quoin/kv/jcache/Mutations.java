@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.cache.CacheException;
+import javax.cache.processor.EntryProcessorException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,13 @@ final class Mutations<K, V> {
           while (true) {
             StoredEntries.Found<V> found = entries.readToWrite(target, ids, ends);
             Mutation<K, V> mutation = new Mutation<>(key, found, entries, integration::readThrough);
-            T result = operation.apply(mutation);
+            T result;
+            try {
+              result = operation.apply(mutation);
+            } catch (EntryProcessorException e) {
+              StoredEntries.withDurable(target, durable -> durable.awaitDurableBefore(e, ids));
+              throw e;
+            }
             if (commit(target, ids, found, mutation, mode, start, onConflict)) {
               if (mode != Mode.LOADING && !writes(found, mutation)) {
                 entries.awaitDurable(target, ids, found, ends);

@@ -270,7 +270,7 @@ final class StoredEntries<K, V> {
     withDurable(keyspace, durable -> durable.awaitDurableScans(prefix));
   }
 
-  private static void withDurable(Keyspace target, Consumer<DurableReads<Bytes, Entry>> action) {
+  static void withDurable(Keyspace target, Consumer<DurableReads<Bytes, Entry>> action) {
     DurableReads<Bytes, Entry> durable = DurableReads.of(target);
     if (durable != null) {
       call(() -> {

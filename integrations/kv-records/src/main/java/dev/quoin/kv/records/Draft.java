@@ -186,6 +186,13 @@ final class Draft {
     return kv.transact(request.build()).succeeded();
   }
 
+  /** Waits until the reads are durable, because an exception of the application may reveal them. */
+  void awaitDurableBefore(RuntimeException thrown) {
+    if (durable != null && !known.isEmpty()) {
+      durable.awaitDurableBefore(thrown, known.keySet());
+    }
+  }
+
   /**
    * Adds the writes to the transaction from which this draft has read. Threads may share a
    * transaction, so this returns false if another has changed one of those entries meanwhile. The

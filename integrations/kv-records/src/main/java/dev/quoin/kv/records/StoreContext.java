@@ -105,6 +105,9 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform, Kv
         throw e;
       }
       return kv.transact(own -> writeIn(own, change));
+    } catch (RuntimeException e) {
+      draft.awaitDurableBefore(e);
+      throw e;
     }
     return commit(draft, subject) ? result : kv.transact(own -> writeIn(own, change));
   }

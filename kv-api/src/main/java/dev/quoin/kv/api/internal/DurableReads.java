@@ -36,6 +36,18 @@ public interface DurableReads<B, E> {
   void awaitDurable(Collection<B> keys);
 
   /**
+   * Like {@link #awaitDurable}, for a call whose function has seen the keys and thrown. That
+   * exception remains the call's result, and a failure of the wait is added to it.
+   */
+  default void awaitDurableBefore(RuntimeException thrown, Collection<B> keys) {
+    try {
+      awaitDurable(keys);
+    } catch (RuntimeException e) {
+      thrown.addSuppressed(e);
+    }
+  }
+
+  /**
    * Blocks until what any earlier read has seen is durable.
    *
    * @param anyKey a key that the caller has the permission to read

@@ -11,6 +11,10 @@ enum Change {
       (l, id) -> l.table.put(id, "v"),
       (l, id) -> l.table.delete(id),
       (l, id) -> l.table.get(id).isEmpty()),
+  ROW_ADDED(
+      (l, id) -> l.table.put("other", "v"),
+      (l, id) -> l.table.put(id, "v"),
+      (l, id) -> l.table.get(id).isPresent()),
   JOB_DELETED(
       (l, id) -> l.queue.addIfAbsent(id, "v", Duration.ofDays(1)),
       (l, id) -> l.queue.delete(id),
