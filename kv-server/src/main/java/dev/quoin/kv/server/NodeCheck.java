@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cluster.node.ClusterNode;
+import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
@@ -15,6 +16,7 @@ import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.EngineDirectory;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -57,7 +59,7 @@ public final class NodeCheck {
 
   private List<KvException> run() {
     if (parts.served() == null) {
-      check(() -> parts.engine().get().checkSettings(config.store().settings()));
+      check(this::checkEngine);
       check(this::checkDirectory);
     }
     config.listeners().forEach(listener -> check(() -> ListenerTransport.of(listener, parts)));
@@ -98,6 +100,13 @@ public final class NodeCheck {
     } catch (KvException e) {
       problems.add(e);
     }
+  }
+
+  private void checkEngine() {
+    StorageEngineFactory engine = parts.engine().get();
+    engine.checkSettings(config.store().settings());
+    KeyspaceLimits.checkEngine(
+        engine.name(), engine.holdsLongKeys(), "key-limit", config.store().keyLimitBytes());
   }
 
   private void checkPeers(ClusterConfig cluster) {

@@ -57,6 +57,16 @@ class ConfigCommandsTest {
   }
 
   @Test
+  void configCheckRejectsAKeyLimitThatTheEngineCannotHold() throws IOException {
+    assertThat(check("store { engine = mmap, key-limit = 1KiB }").code()).isZero();
+
+    Answer answer = check("store { engine = lmdb, key-limit = 1KiB }");
+
+    assertThat(answer.code()).isEqualTo(2);
+    assertThat(answer.err()).contains("engine lmdb holds keys of at most 480 bytes");
+  }
+
+  @Test
   void configCheckDetectsDataOfAnotherEngine() throws IOException {
     assertThat(kv.run("put", "a", "1", "--data", directory.resolve("data")).code()).isZero();
     assertThat(check("store.engine = lmdb").err()).contains("is lmdb, but the data in");
