@@ -117,7 +117,8 @@ public final class Bulkhead implements Interceptor {
     long now = platform.clock().nanos();
     long began = reply.beganNanos(now);
     if (request instanceof Request.Transact
-        && now - began > WriteWait.limitNanos(context.remainingNanos(began))) {
+        && now - began > WriteWait.limitNanos(context.remainingNanos(began))
+        && common.isOverloaded()) {
       reply.failed(
           KvException.notApplied(
               ErrorCode.DEADLINE_EXCEEDED,

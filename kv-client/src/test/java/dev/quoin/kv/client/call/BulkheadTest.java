@@ -97,19 +97,39 @@ class BulkheadTest {
     assertThat(sent.indexOf(KEY)).isEqualTo(5_001);
   }
 
-  @Test
-  void commitInTheLastPartOfItsTransactionsTimeoutIsNotQueued() {
-    var _ = gets(5_000);
+  /** Sends the commit of a transaction that has used 9.6 s of its 10 s. */
+  private CompletableFuture<Response> lateCommit() {
     Keyspace users = fixture.client().keyspace("users");
     long began = fixture.time.nanos() - Duration.ofMillis(9_600).toNanos();
     Request commit =
         new Request.Transact(
             List.of(new Check.Unchanged("users", KEY, null)), List.of(), List.of());
+    return WorkStart.run(
+        began, () -> ((RemoteKeyspace) users).send(commit, Duration.ofMillis(400)));
+  }
 
-    CompletableFuture<Response> call =
-        WorkStart.run(began, () -> ((RemoteKeyspace) users).send(commit, Duration.ofMillis(400)));
+  @Test
+  void commitInTheLastPartOfItsTransactionsTimeoutIsNotQueuedDuringAnOverload() {
+    AsyncKeyspace keyspace = fixture.withTimeout(Duration.ofSeconds(1));
+    var reads = IntStream.range(0, 5_000).mapToObj(_ -> keyspace.get(KEY)).toList();
+    fixture.advanceMillis(600);
+    reads.getFirst().cancel(true);
 
-    assertFailed(call, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    assertFailed(lateCommit(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+  }
+
+  @Test
+  void commitOfASlowFunctionIsSentIfOtherCallsWaitOnlyBriefly() {
+    fixture.answerAllCalls();
+    for (int i = 0; i < 5_000; i++) {
+      ClientFixture.ignore(fixture.keyspace().get(KEY));
+    }
+
+    CompletableFuture<Response> commit = lateCommit();
+
+    assertThat(fixture.client().status().callsWaiting()).isEqualTo(5_001 - 4096);
+    fixture.advanceMillis(100);
+    ClientFixture.assertAnswered(commit);
   }
 
   /** Starts puts of 1 MiB that together fill the memory budget, and returns the last. */
