@@ -192,6 +192,9 @@ record RocksDatabase(
             .setOptimizeFiltersForMemory(true);
     if (options.bloomBitsPerKey() > 0) {
       format.setFilterPolicy(natives.own(new BloomFilter(options.bloomBitsPerKey(), false)));
+      // The filters of a large store exceed a reduced cache, and a get should then read only a
+      // part.
+      format.setPartitionFilters(resources.isReduced());
     }
     CompressionType compression =
         options.compression() == Compression.LZ4

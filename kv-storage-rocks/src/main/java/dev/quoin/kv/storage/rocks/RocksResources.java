@@ -34,11 +34,15 @@ public final class RocksResources implements AutoCloseable {
 
   private static final long MIN_DEFAULT_BYTES = 16L << 20;
 
+  /** Holds the largest filter of a table file, unless its entries are tiny and compress well. */
+  private static final long MIN_SHARD_BYTES = 16L << 20;
+
   static final long DEFAULT_SHARE_BYTES =
       share(MachineMemory.totalBytes(), Runtime.getRuntime().maxMemory());
 
   private static @Nullable RocksResources defaultInstance;
 
+  private final boolean isReduced;
   private final LRUCache cache;
   private final WriteBufferManager writeBuffers;
   private final NativeObjects natives = new NativeObjects();
@@ -58,12 +62,22 @@ public final class RocksResources implements AutoCloseable {
    * @throws KvException INVALID_ARGUMENT if either size is below 1 MiB
    */
   public RocksResources(long cacheBytes, long writeBufferBytes) {
+    this(cacheBytes, writeBufferBytes, false);
+  }
+
+  private RocksResources(long cacheBytes, long writeBufferBytes, boolean isReduced) {
+    this.isReduced = isReduced;
     checkSize("cacheBytes", cacheBytes);
     checkSize("writeBufferBytes", writeBufferBytes);
     NativeLibrary.load();
     filterBytesLeft = writeBufferBytes / 8;
     // Memtables are charged to the cache, so its capacity bounds both.
-    cache = natives.own(new LRUCache(cacheBytes + writeBufferBytes, -1, false, 0.5));
+    long bytes = cacheBytes + writeBufferBytes;
+    // RocksDB would divide a small cache into shards of 512 KiB. A filter that exceeds a shard is
+    // never kept, so each get would read all of it.
+    int shardBits =
+        isReduced ? 63 - Long.numberOfLeadingZeros(Math.max(1, bytes / MIN_SHARD_BYTES)) : -1;
+    cache = natives.own(new LRUCache(bytes, shardBits, false, 0.5));
     writeBuffers = natives.own(new WriteBufferManager(writeBufferBytes, cache));
   }
 
@@ -88,10 +102,7 @@ public final class RocksResources implements AutoCloseable {
     synchronized (RocksResources.class) {
       RocksResources found = defaultInstance;
       if (found == null || !found.tryRetain()) {
-        found =
-            new RocksResources(
-                Math.min(DEFAULT_SHARE_BYTES, DEFAULT_CACHE_BYTES),
-                Math.min(DEFAULT_SHARE_BYTES, DEFAULT_WRITE_BUFFER_BYTES));
+        found = byDefault(DEFAULT_SHARE_BYTES);
         found.retain();
         // Drop the creator's reference, so that only engines keep the default instance alive.
         found.release();
@@ -99,6 +110,13 @@ public final class RocksResources implements AutoCloseable {
       }
       return found;
     }
+  }
+
+  /** Returns new default resources for a {@link #share}. */
+  static RocksResources byDefault(long shareBytes) {
+    return shareBytes < DEFAULT_CACHE_BYTES
+        ? new RocksResources(shareBytes, shareBytes, true)
+        : new RocksResources(DEFAULT_CACHE_BYTES, DEFAULT_WRITE_BUFFER_BYTES);
   }
 
   /**
@@ -126,6 +144,11 @@ public final class RocksResources implements AutoCloseable {
 
   synchronized void releaseFilter(long bytes) {
     filterBytesLeft += bytes;
+  }
+
+  /** Returns whether these are default resources that little memory has made smaller. */
+  boolean isReduced() {
+    return isReduced;
   }
 
   LRUCache cache() {

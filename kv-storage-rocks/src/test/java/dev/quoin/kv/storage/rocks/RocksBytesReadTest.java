@@ -14,14 +14,15 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-class RocksLongKeysTest {
+/** How much a get reads if a file's index or filter is large for the cache. */
+@EnabledOnOs(OS.LINUX)
+class RocksBytesReadTest {
   private static final int KEYS = 4_000;
   private static final int GETS = 100;
 
   @TempDir Path dir;
 
   @Test
-  @EnabledOnOs(OS.LINUX)
   void getDoesNotReadTheWholeIndexOfKeysWithALongCommonPrefix() throws IOException {
     try (RocksResources resources = new RocksResources(1 << 20, 1 << 20);
         RocksEngine engine =
@@ -42,6 +43,41 @@ class RocksLongKeysTest {
       }
 
       assertThat((bytesRead() - before) / GETS).isLessThan(1 << 20);
+    }
+  }
+
+  @Test
+  void reducedCacheKeepsTheFilterOfAFileThatWasWrittenWithMoreMemory() throws IOException {
+    assertThat(bytesPerGet(256 << 20, 16 << 20)).isLessThan(10_000);
+  }
+
+  @Test
+  void getReadsOnlyAPartOfAFilterThatExceedsAReducedCache() throws IOException {
+    assertThat(bytesPerGet(16 << 20, 1 << 20)).isLessThan(1 << 20);
+  }
+
+  /** Writes a filter of 2.5 MB with one share of memory, and repeats a few gets with another. */
+  private long bytesPerGet(long writingShare, long readingShare) throws IOException {
+    RocksOptions.Builder options = RocksOptions.builder(dir).bloomBitsPerKey(64);
+    try (RocksResources resources = RocksResources.byDefault(writingShare);
+        RocksEngine engine = RocksEngine.open(options.resources(resources).build())) {
+      Table table = engine.table("t");
+      for (int i = 0; i < 320_000; i++) {
+        engine.put(table, utf8("k" + i), utf8("v"), Durability.NONE);
+      }
+      engine.compact();
+    }
+    try (RocksResources resources = RocksResources.byDefault(readingShare);
+        RocksEngine engine = RocksEngine.open(options.resources(resources).build())) {
+      Table table = engine.table("t");
+      long before = 0;
+      for (int round = 0; round < 2; round++) {
+        before = bytesRead();
+        for (int i = 0; i < GETS; i++) {
+          assertThat(engine.get(table, utf8("k" + i * 3_000))).isEqualTo(utf8("v"));
+        }
+      }
+      return (bytesRead() - before) / GETS;
     }
   }
 
