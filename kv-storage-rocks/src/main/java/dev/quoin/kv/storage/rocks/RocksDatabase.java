@@ -192,8 +192,7 @@ record RocksDatabase(
             .setOptimizeFiltersForMemory(true);
     if (options.bloomBitsPerKey() > 0) {
       format.setFilterPolicy(natives.own(new BloomFilter(options.bloomBitsPerKey(), false)));
-      // The filters of a large store exceed a reduced cache, and a get should then read only a
-      // part.
+      // The filters of a large store exceed a reduced cache, so a get reads only a part of one.
       format.setPartitionFilters(resources.isReduced());
     }
     CompressionType compression =

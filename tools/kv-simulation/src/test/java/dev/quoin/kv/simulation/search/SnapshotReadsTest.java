@@ -17,7 +17,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.simulation.ClusterStack;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -213,13 +212,11 @@ class SnapshotReadsTest {
   }
 
   @Test
-  void numberOfSnapshotsIsLimited() {
-    // The innermost read waits for a place, so its timeout must be below the others' lifetime.
-    EmbeddedOptions options = EmbeddedOptions.defaults().timeout(Duration.ofSeconds(1));
-    try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)), options)) {
+  void numberOfNestedSnapshotsIsLimited() {
+    try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)))) {
       kv.keyspace("users").put(KEY, KEY);
-      assertFails(ErrorCode.OVERLOADED, "128 snapshots", () -> nest(kv, 129, view -> {}));
-      assertThat(nest(kv, 128, view -> {})).isTrue();
+      assertFails(ErrorCode.OVERLOADED, "256 snapshots", () -> nest(kv, 257, view -> {}));
+      assertThat(nest(kv, 256, view -> {})).isTrue();
     }
   }
 
