@@ -116,9 +116,11 @@ public final class Bulkhead implements Interceptor {
   private Pending queue(RequestContext context, Request request, Reply reply) {
     long now = platform.clock().nanos();
     long began = reply.beganNanos(now);
-    if (request instanceof Request.Transact
-        && now - began > WriteWait.limitNanos(context.remainingNanos(began))
-        && common.isOverloaded()) {
+    // The default limit is reached only in an overload, when responses are slow. A lower one may be
+    // reached all the time, and must not fail the commit of a slow function.
+    if (queuesAll
+        && request instanceof Request.Transact
+        && now - began > WriteWait.limitNanos(context.remainingNanos(began))) {
       reply.failed(
           KvException.notApplied(
               ErrorCode.DEADLINE_EXCEEDED,

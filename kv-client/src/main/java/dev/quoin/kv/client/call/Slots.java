@@ -37,11 +37,6 @@ final class Slots {
     return waiting.size();
   }
 
-  /** Returns whether calls have waited for half of their time, so that responses are slow too. */
-  boolean isOverloaded() {
-    return waiting.hasLate();
-  }
-
   /** Takes a slot if one is free and no call waits. */
   boolean tryTake() {
     return waiting.size() == 0 && takeFree();

@@ -117,11 +117,6 @@ public final class WaitingCalls {
     }
   }
 
-  /** Returns whether calls that {@link #postponeLate} has moved are still waiting. */
-  synchronized boolean hasLate() {
-    return !late.isEmpty();
-  }
-
   /** Removes and returns the oldest call, or returns null if the queue is empty. */
   public @Nullable WaitingCall poll() {
     WaitingCall first;

@@ -109,25 +109,23 @@ class BulkheadTest {
   }
 
   @Test
-  void commitInTheLastPartOfItsTransactionsTimeoutIsNotQueuedDuringAnOverload() {
-    AsyncKeyspace keyspace = fixture.withTimeout(Duration.ofSeconds(1));
-    var reads = IntStream.range(0, 5_000).mapToObj(_ -> keyspace.get(KEY)).toList();
-    fixture.advanceMillis(600);
-    reads.getFirst().cancel(true);
+  void commitInTheLastPartOfItsTransactionsTimeoutIsNotQueued() {
+    var _ = gets(5_000);
 
     assertFailed(lateCommit(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
   }
 
   @Test
-  void commitOfASlowFunctionIsSentIfOtherCallsWaitOnlyBriefly() {
+  void commitOfASlowFunctionWaitsForASlotOfTheApplicationsOwnLimit() {
+    fixture.builder.bulkhead(new BulkheadOptions(4, 100));
     fixture.answerAllCalls();
-    for (int i = 0; i < 5_000; i++) {
+    for (int i = 0; i < 8; i++) {
       ClientFixture.ignore(fixture.keyspace().get(KEY));
     }
 
     CompletableFuture<Response> commit = lateCommit();
 
-    assertThat(fixture.client().status().callsWaiting()).isEqualTo(5_001 - 4096);
+    assertThat(fixture.client().status().callsWaiting()).isEqualTo(5);
     fixture.advanceMillis(100);
     ClientFixture.assertAnswered(commit);
   }
