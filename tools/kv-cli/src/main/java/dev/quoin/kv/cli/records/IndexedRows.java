@@ -125,7 +125,7 @@ final class IndexedRows {
     }
   }
 
-  /** Lets this load create a table anew, unless it has a row. */
+  /** Lets this load create a table again, unless it has a row. */
   private void createIfEmpty(Bytes list) {
     if (created.contains(list) || filled.contains(list)) {
       return;
