@@ -6,7 +6,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.internal.call.WorkStart;
-import dev.quoin.kv.internal.call.WriteWait;
 import dev.quoin.kv.internal.concurrent.InsertionOrderedSet;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -110,24 +109,7 @@ public final class Bulkhead implements Interceptor {
                   .formatted(inFlight(), options.maxCalls(), ahead, options.maxWaiting())));
       return Pending.ENDED;
     }
-    return queue(context, request, reply);
-  }
-
-  private Pending queue(RequestContext context, Request request, Reply reply) {
-    long now = platform.clock().nanos();
-    long began = reply.beganNanos(now);
-    // The default limit is reached only in an overload, when responses are slow. A lower one may be
-    // reached all the time, and must not fail the commit of a slow function.
-    if (queuesAll
-        && request instanceof Request.Transact
-        && now - began > WriteWait.limitNanos(context.remainingNanos(began))) {
-      reply.failed(
-          KvException.notApplied(
-              ErrorCode.DEADLINE_EXCEEDED,
-              "too little time remains for the response, because too many calls are in flight"));
-      return Pending.ENDED;
-    }
-    return common.await(context, request, reply, began);
+    return common.await(context, request, reply, reply.beganNanos(platform.clock().nanos()));
   }
 
   /** Fails calls that lack a leader, in favor of one that does not. Returns whether it did. */

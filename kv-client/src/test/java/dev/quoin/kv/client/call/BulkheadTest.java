@@ -109,23 +109,15 @@ class BulkheadTest {
   }
 
   @Test
-  void commitInTheLastPartOfItsTransactionsTimeoutIsNotQueued() {
-    var _ = gets(5_000);
-
-    assertFailed(lateCommit(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
-  }
-
-  @Test
-  void commitOfASlowFunctionWaitsForASlotOfTheApplicationsOwnLimit() {
-    fixture.builder.bulkhead(new BulkheadOptions(4, 100));
+  void commitOfASlowFunctionWaitsForASlot() {
     fixture.answerAllCalls();
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < 5_000; i++) {
       ClientFixture.ignore(fixture.keyspace().get(KEY));
     }
 
     CompletableFuture<Response> commit = lateCommit();
 
-    assertThat(fixture.client().status().callsWaiting()).isEqualTo(5);
+    assertThat(fixture.client().status().callsWaiting()).isEqualTo(5_001 - 4096);
     fixture.advanceMillis(100);
     ClientFixture.assertAnswered(commit);
   }
