@@ -49,7 +49,8 @@ final class LimitsPageTest {
               "Lifetime of a snapshot",
               "tools/kv-simulation SnapshotReadsTest.snapshotEndsAfterItsLifetime"),
           Map.entry(
-              "Open snapshots", "tools/kv-simulation SnapshotReadsTest.numberOfSnapshotsIsLimited"),
+              "Open snapshots",
+              "tools/kv-simulation SnapshotReadsTest.numberOfNestedSnapshotsIsLimited"),
           Map.entry(
               "Name of a record store",
               "integrations/kv-records TableTest.namesHaveAMaximumLength"),
