@@ -134,7 +134,7 @@ final class RunbookTest {
     cluster.start(2, cluster.config(2));
     repeatNext(result -> result.code() == 0 && !result.text().contains("does not answer"));
     cluster.stop(1);
-    assertThat(succeed("get later")).isEqualTo("2\n");
+    assertThat(succeed("get later")).isEqualTo("2");
     assertDone();
   }
 
@@ -186,7 +186,7 @@ final class RunbookTest {
     succeed("put a 1 --keyspace old-events");
     cluster.diskFull = true;
     repeat("put b 1 --timeout 1", result -> result.text().contains("disk"));
-    assertThat(succeed("get user:1 --keyspace users")).isEqualTo("Alice\n");
+    assertThat(succeed("get user:1 --keyspace users")).isEqualTo("Alice");
     next();
     next();
     assertThat(succeed("keyspace list")).doesNotContain("old-events");
@@ -475,7 +475,7 @@ final class RunbookTest {
 
   private void assertDone() throws Exception {
     assertThat(remaining).as("commands that the test left out").isEmpty();
-    repeat("get user:1 --keyspace users", result -> result.text().equals("Alice\n"));
+    repeat("get user:1 --keyspace users", result -> result.text().equals("Alice"));
   }
 
   private String backups() {

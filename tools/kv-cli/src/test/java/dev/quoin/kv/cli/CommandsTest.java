@@ -3,7 +3,10 @@ package dev.quoin.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.core.EmbeddedKv;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +32,7 @@ class CommandsTest {
     Path data = directory.resolve("store");
     assertThat(run(data, engine, "put", "user:1", "Alice").out()).isEqualTo("OK\n");
     assertThat(run(data, engine, "put", "user:2", "Bob").code()).isZero();
-    assertThat(run(data, engine, "get", "user:1").out()).isEqualTo("Alice\n");
+    assertThat(run(data, engine, "get", "user:1").out()).isEqualTo("Alice");
     assertThat(run(data, engine, "put", "--if-absent", "user:1", "Eve").code()).isEqualTo(1);
     assertThat(run(data, engine, "count").out()).isEqualTo("2\n");
     assertThat(run(data, engine, "scan", "--reverse").out())
@@ -94,18 +97,30 @@ class CommandsTest {
   }
 
   @Test
-  void putWithoutAValueArgumentReadsStandardInput() {
+  void putStoresStandardInputAsItIsAndGetReturnsItExactly() {
     Path data = directory.resolve("store");
-    for (String value : List.of("a\tvalue", "two\nlines\n", "\n")) {
-      kv.withInput(value + "\n");
+    Bytes binary = Bytes.copyOf(new byte[] {-1, 0, '\r', '\n'});
+    for (Bytes value :
+        List.of(Bytes.utf8("a\tvalue"), Bytes.utf8("two\nlines\n"), Bytes.utf8("\n"), binary)) {
+      kv.withInput(new ByteArrayInputStream(value.toByteArray()));
       assertThat(run(data, "mmap", "put", "k").code()).isZero();
-      assertThat(run(data, "mmap", "get", "k").out()).isEqualTo(value + "\n");
+      try (Kv store = EmbeddedKv.open(data)) {
+        assertThat(store.keyspace("default").get(Bytes.utf8("k")).orElseThrow().value())
+            .isEqualTo(value);
+      }
+      assertThat(run(data, "mmap", "get", "k").bytes()).isEqualTo(value);
     }
+  }
+
+  @Test
+  void putWithEmptyStandardInputKeepsTheValue() {
+    Path data = directory.resolve("store");
+    run(data, "mmap", "put", "k", "kept");
     kv.withInput("");
     Answer nothing = run(data, "mmap", "put", "k");
     assertThat(nothing.code()).isEqualTo(2);
-    assertThat(nothing.err()).contains("missing value; use put KEY VALUE");
-    assertThat(run(data, "mmap", "get", "k").out()).isEqualTo("\n\n");
+    assertThat(nothing.err()).contains("missing value; use put KEY VALUE", "put KEY ''");
+    assertThat(run(data, "mmap", "get", "k").out()).isEqualTo("kept");
   }
 
   @Test
@@ -122,7 +137,7 @@ class CommandsTest {
     Path data = directory.resolve("store");
     run(data, "mmap", "put", "k", "one", "--keyspace", "first");
     run(data, "mmap", "put", "k", "two", "--keyspace", "second");
-    assertThat(run(data, "mmap", "get", "k", "--keyspace", "first").out()).isEqualTo("one\n");
+    assertThat(run(data, "mmap", "get", "k", "--keyspace", "first").out()).isEqualTo("one");
     assertThat(run(data, "mmap", "get", "k").code()).isEqualTo(1);
     assertThat(run(data, "mmap", "get", "k", "--keyspace", ".no").code()).isEqualTo(2);
   }
@@ -134,7 +149,7 @@ class CommandsTest {
     Answer wrong = run(data, "lmdb", "get", "k");
     assertThat(wrong.code()).isEqualTo(2);
     assertThat(wrong.err()).contains("engine rocks").contains("--engine");
-    assertThat(kv.run("get", "k", "--data", data).out()).isEqualTo("v\n");
+    assertThat(kv.run("get", "k", "--data", data).out()).isEqualTo("v");
   }
 
   @Test
@@ -202,11 +217,11 @@ class CommandsTest {
     Path file = Files.writeString(directory.resolve("words"), "other words");
     for (String value : List.of("@" + file, "@@x", "'quoted'", "\"quoted\"", " a ", "${x}", "")) {
       assertThat(run(data, "mmap", "put", "k", value).code()).isZero();
-      assertThat(run(data, "mmap", "get", "k").out()).isEqualTo(value + "\n");
+      assertThat(run(data, "mmap", "get", "k").out()).isEqualTo(value);
     }
     assertThat(run(data, "mmap", "put", "--", "-k", "-1").code()).isEqualTo(2);
     assertThat(kv.run("put", "--data", data, "--", "-k", "-1").code()).isZero();
-    assertThat(kv.run("get", "--data", data, "--", "-k").out()).isEqualTo("-1\n");
+    assertThat(kv.run("get", "--data", data, "--", "-k").out()).isEqualTo("-1");
   }
 
   @Test

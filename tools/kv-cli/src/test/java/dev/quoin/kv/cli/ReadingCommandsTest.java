@@ -80,7 +80,7 @@ class ReadingCommandsTest {
 
   private void assertReadsChangeNoFile() throws IOException {
     Map<Path, String> before = files();
-    assertThat(succeed("get", "b")).isEqualTo("2\n");
+    assertThat(succeed("get", "b")).isEqualTo("2");
     assertThat(kv.run("get", "a", "--keyspace", "absent", "--data", data()).code()).isEqualTo(1);
     assertThat(succeed("scan")).isEqualTo("a\t1\nb\t2\n");
     assertThat(succeed("count")).isEqualTo("2\n");

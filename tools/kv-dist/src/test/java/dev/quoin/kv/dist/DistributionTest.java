@@ -48,7 +48,7 @@ class DistributionTest {
     Path data = directory.resolve("store");
     assertThat(kv.run("put", "k", "a value", "--data", data)).isEqualTo(new Answer(0, "OK\n", ""));
     Path link = Files.createSymbolicLink(directory.resolve("kv"), kv.home().resolve("bin/kv"));
-    assertThat(kv.run(link, "", "get", "k", "--data", data).out()).isEqualTo("a value\n");
+    assertThat(kv.run(link, "", "get", "k", "--data", data).out()).isEqualTo("a value");
     assertThat(kv.run("get", "other", "--data", data).code()).isEqualTo(1);
     Answer piped = kv.runWithInput("count\nget other\ncount\n", "shell", "--data", data);
     assertThat(piped.out()).isEqualTo("1\n");
@@ -57,12 +57,27 @@ class DistributionTest {
   }
 
   @Test
+  void fileThatEndsWithALineFeedSurvivesPipesAndRedirections() throws Exception {
+    String script =
+        """
+        cd "$1" && printf '\\377\\000\\n' >original &&
+        "$0" put a --data one <original &&
+        "$0" get a --data one | "$0" put b --data two &&
+        "$0" get b --data two >copy
+        """;
+    Answer answer =
+        kv.run(Path.of("/bin/sh"), "", "-c", script, kv.home().resolve("bin/kv"), directory);
+    assertThat(answer.code()).as(answer.err()).isZero();
+    assertThat(directory.resolve("copy")).hasBinaryContent(new byte[] {-1, 0, '\n'});
+  }
+
+  @Test
   void launcherReadsUtf8InAnyLocaleAndLeavesTheLocaleToALockedCommand() throws Exception {
     String script =
         """
         export LC_ALL=C
         "$0" put "$(printf '\\303\\274')" one --data "$1"
-        "$0" get --readable '\\xc3\\xbc' --data "$1"
+        "$0" get --readable '\\xc3\\xbc' --data "$1" && echo
         "$0" put "$(printf '\\377')" two --data "$1" || echo "$?"
         "$0" lock name --data "$1" -- sh -c 'echo "$LC_ALL"'
         """;
@@ -99,7 +114,7 @@ class DistributionTest {
       String grpc = endpoints.get("grpc");
       assertThat(kv.run("put", "k", "v", "--endpoints", netty).out()).isEqualTo("OK\n");
       assertThat(kv.run("get", "k", "--endpoints", grpc, "--transport", "grpc"))
-          .isEqualTo(new Answer(0, "v\n", ""));
+          .isEqualTo(new Answer(0, "v", ""));
       assertThat(kv.run("version", "--endpoints", netty).out())
           .contains("node node-1: quoin " + Distribution.VERSION);
       URI entry = URI.create("http://" + endpoints.get("web") + "/v1/keyspaces/default/entries/k");

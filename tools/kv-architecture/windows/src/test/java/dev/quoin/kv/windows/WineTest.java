@@ -126,8 +126,8 @@ class WineTest {
     Files.createFile(directory.resolve("matches-the-wildcard"));
     onWindows("put * \"日本 & (café) !x!\" --data store");
 
-    assertThat(onLinux("get '*' --data store")).isEqualTo("日本 & (café) !x!\n");
-    assertThat(onWindows("get * --data store")).isEqualTo("日本 & (café) !x!\n");
+    assertThat(onLinux("get '*' --data store")).isEqualTo("日本 & (café) !x!");
+    assertThat(onWindows("get * --data store")).isEqualTo("日本 & (café) !x!");
     assertThat(wine.run(script("get absent --data store")).code()).isEqualTo(1);
     Answer usage = wine.run(script("get key --data a*b"));
     assertThat(usage.code()).isEqualTo(2);
@@ -165,7 +165,7 @@ class WineTest {
       onWindows("put key value " + ready.group(1));
       // A split copies the replicas' files, and then deletes their directories.
       onWindows("pool split default " + ready.group(1));
-      assertThat(onWindows("get key " + ready.group(1))).isEqualTo("value\n");
+      assertThat(onWindows("get key " + ready.group(1))).isEqualTo("value");
 
       // Wine turns SIGINT into Ctrl-C.
       wine.succeed(new ProcessBuilder("sh", "-c", "kill -INT " + developmentJvm().pid()));

@@ -62,6 +62,6 @@ public abstract class KeyCommand extends StoreCommand {
 
   @Override
   protected final ResultPrinter printer() throws IOException {
-    return ResultPrinter.of(format, terminal().out(), readable);
+    return ResultPrinter.of(format, terminal().out(), readable, terminal().store() != null);
   }
 }

@@ -22,13 +22,14 @@ public abstract class ResultPrinter {
   }
 
   public static ResultPrinter of(OutputFormat format, PrintStream out) throws IOException {
-    return of(format, out, false);
+    return of(format, out, /* readableKeys= */ false, /* inShell= */ false);
   }
 
-  static ResultPrinter of(OutputFormat format, PrintStream out, boolean readableKeys)
+  static ResultPrinter of(
+      OutputFormat format, PrintStream out, boolean readableKeys, boolean inShell)
       throws IOException {
     return switch (format) {
-      case SIMPLE -> new Simple(out, readableKeys);
+      case SIMPLE -> new Simple(out, readableKeys, inShell);
       case JSON -> new Json(out);
       case TABLE -> new Table(out);
     };
@@ -55,10 +56,12 @@ public abstract class ResultPrinter {
 
   private static final class Simple extends ResultPrinter {
     private final boolean readableKeys;
+    private final boolean inShell;
 
-    Simple(PrintStream out, boolean readableKeys) {
+    Simple(PrintStream out, boolean readableKeys, boolean inShell) {
       super(out);
       this.readableKeys = readableKeys;
+      this.inShell = inShell;
     }
 
     /** A terminal cannot show the bytes of a tuple, so it gets the notation without the option. */
@@ -82,10 +85,16 @@ public abstract class ResultPrinter {
       }
     }
 
+    /**
+     * A pipe or a file gets exactly the value. On a terminal a prompt follows it, and in a shell
+     * the next command's result, so there a line feed ends it.
+     */
     @Override
     public void value(Entry entry) {
       raw(entry.value());
-      out.write('\n');
+      if (inShell || out instanceof EscapingPrintStream) {
+        out.write('\n');
+      }
     }
 
     @Override

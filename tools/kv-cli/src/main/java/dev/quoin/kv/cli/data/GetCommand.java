@@ -15,7 +15,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "get", description = "Print the value of a key.")
+@Command(
+    name = "get",
+    description = {
+      "Print the value of a key.",
+      "A pipe or a file gets exactly the stored bytes. On a terminal, a line feed follows them."
+    })
 public final class GetCommand extends KeyCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to read.")
   Bytes key = Bytes.EMPTY;

@@ -28,7 +28,8 @@ public final class PutCommand extends KeyCommand {
       arity = "0..1",
       paramLabel = "VALUE",
       description =
-          "Value to write. If omitted, it is read from piped or redirected standard input.")
+          "Value to write. If omitted, piped or redirected standard input is stored as it is,"
+              + " including a final line feed.")
   @Nullable Bytes value;
 
   @Option(
@@ -62,17 +63,17 @@ public final class PutCommand extends KeyCommand {
     value = value == null ? piped() : value;
   }
 
-  /** Reads the value from standard input, dropping one trailing line feed. */
   private Bytes piped() throws IOException {
     boolean isPiped = terminal().store() == null && !Terminal.isInputTerminal();
     byte[] input = isPiped ? terminal().in().readAllBytes() : new byte[0];
     if (input.length == 0) {
-      // Empty input usually means an unset script variable. An empty value must be given as ''.
+      // An unset script variable, or a failed command before the pipe, also leaves no input.
+      // Storing that would erase the key's value.
       throw new UsageException(
-          "missing value; use put KEY VALUE, or pipe the value to standard input");
+          "missing value; use put KEY VALUE, or pipe the value to standard input. For an empty"
+              + " value, use put KEY ''");
     }
-    int end = input[input.length - 1] == '\n' ? input.length - 1 : input.length;
-    return Bytes.copyOf(input, 0, end);
+    return Bytes.copyOf(input);
   }
 
   @Override

@@ -105,7 +105,7 @@ final class LayoutCommandsTest {
       succeed("put a 1");
       splitDefaultPool();
       succeed("compact --node n1");
-      assertThat(succeed("get a")).isEqualTo("1\n");
+      assertThat(succeed("get a")).isEqualTo("1");
     }
   }
 
@@ -145,7 +145,7 @@ final class LayoutCommandsTest {
       assertThat(succeed("status")).contains("node n1 stays down");
       succeed("node maintenance n1 --end");
       succeed("compact --node n2");
-      assertThat(succeed("get a")).isEqualTo("1\n");
+      assertThat(succeed("get a")).isEqualTo("1");
     }
   }
 
@@ -298,7 +298,7 @@ final class LayoutCommandsTest {
     assertThat(kv.apply("put b 2").code()).isZero();
     assertThat(kv.apply("put c 3").code()).isZero();
     assertThat(kv.apply("count").out()).isEqualTo("2\n");
-    assertThat(kv.apply("get c").out()).isEqualTo("3\n");
+    assertThat(kv.apply("get c").out()).isEqualTo("3");
   }
 
   @Test

@@ -44,6 +44,17 @@ class EscapingPrintStreamTest {
   }
 
   @Test
+  void valueEndsWithALineFeedOnlyOnATerminal() throws IOException {
+    Entry entry = new Entry(Bytes.utf8("key"), Bytes.utf8("value"), new Version(1, 0));
+    ResultPrinter.of(OutputFormat.SIMPLE, screen).value(entry);
+    assertThat(shown.toString(UTF_8)).isEqualTo("value\n");
+
+    shown.reset();
+    ResultPrinter.of(OutputFormat.SIMPLE, new PrintStream(shown, true, UTF_8)).value(entry);
+    assertThat(shown.toString(UTF_8)).isEqualTo("value");
+  }
+
+  @Test
   void entryCannotImitateAnotherRowOnATerminalAndStaysRawInAPipe() throws IOException {
     Entry entry = new Entry(Bytes.utf8("a\tb"), Bytes.utf8("1\nadmin\té\u202e"), new Version(1, 0));
     ResultPrinter.of(OutputFormat.SIMPLE, screen).entry(entry, false);

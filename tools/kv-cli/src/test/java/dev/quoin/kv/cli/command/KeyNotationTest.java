@@ -188,7 +188,7 @@ final class KeyNotationTest {
     run("append", key, "0", "--readable");
     run("ttl", key, "--readable");
     assertThat(run("scan", "-w", "table")).contains(key);
-    assertThat(run("get", key, "--readable")).isEqualTo("20\n");
+    assertThat(run("get", key, "--readable")).isEqualTo("20");
     assertThat(run("scan", "--prefix", "{shop}(\"a\")", "--readable")).isEqualTo(key + "\t20\n");
     assertThat(run("count", "--from", key, "--to", "{shop}(\"a\", 18)", "--readable"))
         .isEqualTo("1\n");
@@ -205,7 +205,7 @@ final class KeyNotationTest {
     assertThat(literal.err()).contains("plain text", "add --readable");
     assertThat(plain.err()).isEmpty();
     assertThat(literal.out()).isEqualTo(plain.out());
-    assertThat(run("get", "{shop}(\"orders\", 17)")).isEqualTo("x\n");
+    assertThat(run("get", "{shop}(\"orders\", 17)")).isEqualTo("x");
   }
 
   @Test

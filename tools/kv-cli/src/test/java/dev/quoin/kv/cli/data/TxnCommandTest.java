@@ -58,7 +58,7 @@ class TxnCommandTest {
   void transactionFileMayHaveBomCrlfAndUtf16(String charset) throws IOException {
     Path file = file('\uFEFF' + CREATE_IF_ABSENT.replace("\n", "\r\n"), Charset.forName(charset));
     assertThat(run("txn", file).code()).isZero();
-    assertThat(run("get", "é").out()).isEqualTo("5\n");
+    assertThat(run("get", "é").out()).isEqualTo("5");
   }
 
   @Test
@@ -73,7 +73,7 @@ class TxnCommandTest {
   void txnCommandAppliesOperationsToTheKeyspaceGivenOnTheCommandLine() throws IOException {
     run("txn", file(CREATE_IF_ABSENT, UTF_8), "--keyspace", "other");
     assertThat(run("get", "é").code()).isEqualTo(1);
-    assertThat(run("get", "é", "--keyspace", "other").out()).isEqualTo("5\n");
+    assertThat(run("get", "é", "--keyspace", "other").out()).isEqualTo("5");
   }
 
   @Test

@@ -50,7 +50,7 @@ class UpdatesTest {
     assertThat(run("incr", "visits", "--by=-2").out()).isEqualTo("40\n");
     assertThat(run("append", "log", "ab").out()).isEqualTo("2\n");
     assertThat(run("append", "log", "cd").out()).isEqualTo("4\n");
-    assertThat(run("get", "log").out()).isEqualTo("abcd\n");
+    assertThat(run("get", "log").out()).isEqualTo("abcd");
     assertThat(run("incr", "log").code()).isEqualTo(1);
   }
 

@@ -65,7 +65,7 @@ class DevCommandTest {
           () ->
               Files.readString(err)
                   .contains("n2 exited with code 137; restart it with 'kv server --config"));
-      assertThat(kv.run("get", "k", "--endpoints", endpoints).out()).isEqualTo("v\n");
+      assertThat(kv.run("get", "k", "--endpoints", endpoints).out()).isEqualTo("v");
 
       kv.succeed("keyspace", "create", "users", "--endpoints", endpoints);
       assertThat(kv.run("keyspace", "list", "--endpoints", endpoints).out()).contains("users");
@@ -91,7 +91,7 @@ class DevCommandTest {
       assertThat(dev.code()).isEqualTo(2);
       assertThat(dev.err()).contains("contains a standalone store", "another --data");
     }
-    assertThat(kv.run("get", "k", "--data", directory).out()).isEqualTo("v\n");
+    assertThat(kv.run("get", "k", "--data", directory).out()).isEqualTo("v");
   }
 
   @ParameterizedTest
@@ -135,7 +135,7 @@ class DevCommandTest {
     Answer read =
         kv.run(
             "get", "k", "--consistency", "quorum", "--keyspace", "carts", "--endpoints", endpoints);
-    assertThat(read.out()).isEqualTo("new\n");
+    assertThat(read.out()).isEqualTo("new");
     assertThat(kv.run("pool", "list", "--endpoints", endpoints).out())
         .contains("carts\teventual\t2\t1");
     assertThat(kv.run("status", "--endpoints", endpoints).out())

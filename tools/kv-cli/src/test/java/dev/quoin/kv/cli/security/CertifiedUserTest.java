@@ -109,7 +109,7 @@ class CertifiedUserTest {
   void clientCertificateAuthenticatesTheUserItNames(TransportKind kind) throws Exception {
     String name = kind.name().toLowerCase(Locale.ROOT);
     Awaits.until("the node to accept alice", () -> run("alice", name, "put", "k", "v") == 0);
-    assertThat(answer("alice", name, "get", "k").out()).isEqualTo("v\n");
+    assertThat(answer("alice", name, "get", "k").out()).isEqualTo("v");
     assertThat(answer("alice", name, "user", "list").err())
         .contains("permission denied: user alice");
     assertThat(answer("mallory", name, "get", "k").err()).contains("user 'mallory' does not exist");

@@ -77,7 +77,7 @@ class TlsCommandsTest {
       KV.succeed("put", "a", "1", "--endpoints", at, "--transport", transport, "--ca", ca);
       assertThat(
               KV.succeed("get", "a", "--endpoints", at, "--transport", transport, "--ca", ca).out())
-          .isEqualTo("1\n");
+          .isEqualTo("1");
       assertThat(failedGet(node, transport)).contains("this port requires TLS");
       assertThat(failedGet(node, transport, "--ca", others.resolve("ca.pem")))
           .contains("has a certificate that was not issued by the configured CA");

@@ -110,7 +110,7 @@ class GrowingStoreTest {
       ShardMap map = n1.cluster().shardMap();
       assertThat(map.shards(map.keyspace("users"), KeyRange.all())).hasSize(2);
       assertThat(kv.succeed("get", "late", "--keyspace", "users", "--endpoints", endpoint).out())
-          .isEqualTo("1\n");
+          .isEqualTo("1");
       n1.close();
       String rest = n2.endpoints().get("main") + "," + n3.endpoints().get("main");
       assertThat(dump("--endpoints", rest)).isEqualTo(served);

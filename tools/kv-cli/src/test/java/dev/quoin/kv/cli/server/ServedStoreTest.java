@@ -131,7 +131,7 @@ final class ServedStoreTest {
       Awaits.until(
           "the node to create the administrator", () -> command.run(get, login).code() == 0);
       assertThat(command.run(get).err()).contains("authenticate with");
-      assertThat(command.succeed(get, login).out()).isEqualTo("value\n");
+      assertThat(command.succeed(get, login).out()).isEqualTo("value");
     }
   }
 }

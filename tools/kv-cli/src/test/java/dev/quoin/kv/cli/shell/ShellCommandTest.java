@@ -93,7 +93,7 @@ class ShellCommandTest {
     Path elsewhere = directory.resolve("elsewhere");
     assertThat(shell("put a 3 --data '" + elsewhere + "'\nget a --keyspace other\n").out())
         .isEqualTo("OK\n2\n");
-    assertThat(kv.run("get", "a", "--data", elsewhere).out()).isEqualTo("3\n");
+    assertThat(kv.run("get", "a", "--data", elsewhere).out()).isEqualTo("3");
   }
 
   @Test
