@@ -1,5 +1,6 @@
 package dev.quoin.kv;
 
+import dev.quoin.kv.api.internal.LossyEncoding;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,14 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
   }
 
   Bytes key(K key) {
-    return keys.encode(Objects.requireNonNull(key, "key"));
+    try {
+      return keys.encode(Objects.requireNonNull(key, "key"));
+    } catch (KvException e) {
+      if (e.getCause() instanceof LossyEncoding lossy) {
+        return lossy.bytes();
+      }
+      throw e;
+    }
   }
 
   /** Encodes a key as the bound of a range. */

@@ -23,7 +23,7 @@ class AnnotationMeanings extends JacksonAnnotationIntrospector {
   @Override
   public JsonFormat.@Nullable Value findFormat(MapperConfig<?> config, Annotated annotated) {
     JsonFormat.Value format = super.findFormat(config, annotated);
-    return format != null && format.getShape().isNumeric() && holdsDurations(typeOf(annotated))
+    return format != null && format.getShape().isNumeric() && holds(annotated, Duration.class)
         ? format.withShape(JsonFormat.Shape.NUMBER)
         : format;
   }
@@ -34,11 +34,12 @@ class AnnotationMeanings extends JacksonAnnotationIntrospector {
         : annotated.getType();
   }
 
-  private static boolean holdsDurations(JavaType type) {
-    return Stream.iterate(type, Objects::nonNull, JavaType::getContentType)
+  /** Returns whether a member has a class, or is a container of it. */
+  static boolean holds(Annotated member, Class<?> type) {
+    return Stream.iterate(typeOf(member), Objects::nonNull, JavaType::getContentType)
         // A class may be a collection of itself.
         .limit(MAX_DEPTH)
-        .anyMatch(each -> each.hasRawClass(Duration.class));
+        .anyMatch(each -> each.hasRawClass(type));
   }
 
   /** What a class omits from its content does not apply to the maps in its properties. */

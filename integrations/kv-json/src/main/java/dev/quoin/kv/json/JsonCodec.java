@@ -5,16 +5,15 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.api.internal.LossyEncoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Collections;
-import java.util.Map;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
@@ -22,7 +21,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
@@ -44,20 +42,14 @@ import tools.jackson.databind.node.MissingNode;
  * @param <T> the type of the objects
  */
 public final class JsonCodec<T> implements Codec<T> {
-  private static final ObjectMapper DEFAULT_MAPPER = withSafeguards(mapperBuilder());
-
-  /** Kept for each mapper, because a new copy would introspect every class again. */
-  private static final Map<ObjectMapper, ObjectMapper> SAFEGUARDED =
-      Collections.synchronizedMap(new WeakHashMap<>());
-
   private static final Logger LOG = System.getLogger(JsonCodec.class.getName());
 
   /**
-   * How often {@link #readsLike} decodes both encodings again before it calls a property wrong. A
-   * property that varies by chance looks wrong in one such round with a probability of at most 1 in
-   * 4, and thus in all 24 with less than 1 in 10^14.
+   * How often a comparison decodes the encodings again before it calls a property wrong. A property
+   * that varies by chance looks wrong in one such round with a probability of at most 1 in 4, and
+   * thus in all 24 with less than 1 in 10^14.
    */
-  private static final int CONFIRMATIONS = 24;
+  static final int CONFIRMATIONS = 24;
 
   /** Kept for each class, because an application may create a codec for each call. */
   private static final ClassValue<AtomicBoolean> HAS_WARNED =
@@ -72,22 +64,28 @@ public final class JsonCodec<T> implements Codec<T> {
   private final ObjectMapper mapper;
   private final ObjectWriter writer;
   private final ObjectReader reader;
+  private final ObjectMapper skipping;
   private final LostProperties lostProperties;
+  private final SecondTrip secondTrip;
   private final UnknownProperties unknownProperties;
   private final int maxLosslessBytes;
 
   /** Whether a value has been read back, which shows that Jackson can create the classes at all. */
   private volatile boolean isReadable;
 
-  private JsonCodec(JavaType type, ObjectMapper mapper) {
+  private JsonCodec(JavaType type, Mappers mappers) {
     this.type = type;
-    this.mapper = mapper;
+    this.mapper = mappers.whole();
+    this.skipping = mappers.skipping();
     this.writer = mapper.writerFor(type);
     this.reader = mapper.readerFor(type);
     this.lostProperties = new LostProperties(mapper);
+    this.secondTrip =
+        new SecondTrip(
+            mapper, type, json -> UnsafeBytes.wrap(writer.writeValueAsBytes(readWhole(json))));
     this.unknownProperties = new UnknownProperties(mapper, writer);
     this.maxLosslessBytes =
-        mapper.equals(DEFAULT_MAPPER) ? LosslessTypes.maxBytes(type) : LosslessTypes.NONE;
+        mappers.equals(Mappers.DEFAULT) ? LosslessTypes.maxBytes(type) : LosslessTypes.NONE;
   }
 
   /**
@@ -99,32 +97,28 @@ public final class JsonCodec<T> implements Codec<T> {
     return StoredFormat.builder();
   }
 
-  private static ObjectMapper withSafeguards(MapperBuilder<?, ?> builder) {
-    return builder.addModules(new Jackson2Annotations(), new JavaNames()).build();
-  }
-
-  private static ObjectMapper safeguarded(ObjectMapper mapper) {
-    return SAFEGUARDED.computeIfAbsent(mapper, _ -> withSafeguards(mapper.rebuild()));
+  static JsonCodec<Object> ofObjects(Mappers mappers) {
+    return new JsonCodec<>(mappers.whole().constructType(Object.class), mappers);
   }
 
   /** Returns a codec for a class. */
   public static <T> JsonCodec<T> of(Class<T> type) {
-    return new JsonCodec<>(DEFAULT_MAPPER.constructType(type), DEFAULT_MAPPER);
+    return new JsonCodec<>(Mappers.DEFAULT.whole().constructType(type), Mappers.DEFAULT);
   }
 
   /** Returns a codec for a class that uses the given mapper; see {@link #mapperBuilder}. */
   public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
-    return new JsonCodec<>(mapper.constructType(type), safeguarded(mapper));
+    return new JsonCodec<>(mapper.constructType(type), Mappers.of(mapper));
   }
 
   /** Returns a codec for a generic type: {@code of(new TypeReference<List<User>>() {})}. */
   public static <T> JsonCodec<T> of(TypeReference<T> type) {
-    return new JsonCodec<>(DEFAULT_MAPPER.constructType(type), DEFAULT_MAPPER);
+    return new JsonCodec<>(Mappers.DEFAULT.whole().constructType(type), Mappers.DEFAULT);
   }
 
   /** Returns a codec for a generic type that uses the given mapper; see {@link #mapperBuilder}. */
   public static <T> JsonCodec<T> of(TypeReference<T> type, ObjectMapper mapper) {
-    return new JsonCodec<>(mapper.constructType(type), safeguarded(mapper));
+    return new JsonCodec<>(mapper.constructType(type), Mappers.of(mapper));
   }
 
   /**
@@ -132,14 +126,24 @@ public final class JsonCodec<T> implements Codec<T> {
    * the first value is parsed for that if its type can lose nothing: a record without Jackson's
    * annotations that consists of scalars, collections and such records.
    *
-   * <p>A property is lost if a getter returns a field that Jackson cannot set, as with a field
-   * {@code isBlocked} that has a getter and no setter. Add the setter, or annotate the field with
-   * {@code JsonProperty("blocked")}. Computed getters, transient fields, and properties that are
-   * marked as ignored or read-only are accepted.
+   * <p>These properties are refused:
+   *
+   * <ul>
+   *   <li>A getter returns a field that Jackson cannot set, as with a field {@code isBlocked} that
+   *       has a getter and no setter. Add the setter, or annotate the field with {@code
+   *       JsonProperty("blocked")}.
+   *   <li>A field has a setter or a creator's parameter, but no getter, and would lose its value.
+   *   <li>The property changes each time that it is read and written, as does a record that is the
+   *       key of a map and has no {@code JsonValue}.
+   * </ul>
+   *
+   * <p>Computed getters, setters that normalize, transient fields, and properties that are marked
+   * as ignored or write-only are accepted. A read-only property is stored and read like any other.
+   * A field that Jackson can neither get nor set is not stored.
    *
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it or
-   *     read it back, would lose a property that it cannot set, or would read it or a part of it as
-   *     a superclass that lacks some of its fields
+   *     read it back, if it has such a property, or if Jackson would read it or a part of it as a
+   *     superclass that lacks some of its fields
    */
   @Override
   public Bytes encode(T value) {
@@ -147,20 +151,26 @@ public final class JsonCodec<T> implements Codec<T> {
     if (isReadable && json.length() <= maxLosslessBytes && LosslessTypes.isReadable(value)) {
       return json;
     }
+    T copy;
     try {
-      T copy = decode(json);
-      LostSubclasses.check(mapper, value, copy);
-      if (!isWrittenAs(copy, json)) {
-        lostProperties.check(value, copy, json);
-      } else if (!isReadable && value != null) {
+      copy = readWhole(json);
+    } catch (JacksonException e) {
+      String message =
+          "a value of type %s could not be read back from JSON; give its classes a @JsonCreator, or its abstract types a @JsonTypeInfo: %s"
+              .formatted(type.toCanonical(), e.getMessage());
+      throw readSkipping(json) != null
+          ? LossyEncoding.refusal(json, message)
+          : KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, unreadable(e));
+    }
+    LostSubclasses.check(mapper, value, copy);
+    Bytes once = tryWrite(copy);
+    Set<String> computed = lostProperties.check(value, copy, json, json.equals(once));
+    if (json.equals(once)) {
+      if (!isReadable && value != null) {
         isReadable = true;
       }
-    } catch (UncheckedIOException e) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "a value of type %s could not be read back from JSON; give its classes a @JsonCreator, or its abstract types a @JsonTypeInfo: %s"
-              .formatted(type.toCanonical(), e.getMessage()),
-          e);
+    } else if (once != null) {
+      secondTrip.check(json, once, computed);
     }
     return json;
   }
@@ -193,8 +203,13 @@ public final class JsonCodec<T> implements Codec<T> {
    */
   @Override
   public Bytes rewrite(Bytes stored, UnaryOperator<T> change) {
-    T old = decode(stored);
-    if (isWrittenAs(old, stored) || !unknownProperties.isJson()) {
+    T old;
+    try {
+      old = readWhole(stored);
+    } catch (JacksonException e) {
+      throw unreadable(e);
+    }
+    if (stored.equals(tryWrite(old)) || !unknownProperties.isJson()) {
       return encode(change.apply(old));
     }
     UnknownProperties.Outline before;
@@ -263,11 +278,11 @@ public final class JsonCodec<T> implements Codec<T> {
     }
   }
 
-  private boolean isWrittenAs(T copy, Bytes json) {
+  private @Nullable Bytes tryWrite(T copy) {
     try {
-      return UnsafeBytes.wrap(writer.writeValueAsBytes(copy)).equals(json);
+      return UnsafeBytes.wrap(writer.writeValueAsBytes(copy));
     } catch (JacksonException e) {
-      return false; // a getter may need a field that is not stored
+      return null; // a getter may need a field that is not stored
     }
   }
 
@@ -287,10 +302,44 @@ public final class JsonCodec<T> implements Codec<T> {
   @Override
   public T decode(Bytes bytes) {
     try {
-      return reader.readValue(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length());
+      return read(reader, bytes);
     } catch (JacksonException e) {
-      throw new UncheckedIOException(new IOException(e.getMessage(), e));
+      T rest = readSkipping(bytes);
+      if (rest == null) {
+        throw unreadable(e);
+      }
+      return rest;
     }
+  }
+
+  /** Like {@link #decode}, but skips a property only if the class derives it from the others. */
+  private T readWhole(Bytes json) {
+    try {
+      return read(reader, json);
+    } catch (JacksonException e) {
+      T rest = readSkipping(json);
+      if (rest == null || !json.equals(tryWrite(rest))) {
+        throw e;
+      }
+      return rest;
+    }
+  }
+
+  /** Returns null if the value is unreadable even without its read-only properties. */
+  private @Nullable T readSkipping(Bytes json) {
+    try {
+      return skipping.equals(mapper) ? null : read(skipping.readerFor(type), json);
+    } catch (JacksonException e) {
+      return null;
+    }
+  }
+
+  private T read(ObjectReader from, Bytes json) {
+    return from.readValue(UnsafeBytes.array(json), UnsafeBytes.offset(json), json.length());
+  }
+
+  private static UncheckedIOException unreadable(JacksonException cause) {
+    return new UncheckedIOException(new IOException(cause.getMessage(), cause));
   }
 
   /** Returns false: as JSON, 10 sorts before 9. Use {@link dev.quoin.kv.TupleCodec} for keys. */

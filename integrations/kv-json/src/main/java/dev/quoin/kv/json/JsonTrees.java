@@ -56,7 +56,7 @@ final class JsonTrees {
       case VALUE_STRING -> NODES.stringNode(parser.getString());
       case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
       case VALUE_NULL -> NODES.nullNode();
-      default -> NODES.rawValueNode(new RawValue(parser.getString()));
+      default -> NODES.rawValueNode(new RawValue(String.valueOf(parser.getString())));
     };
   }
 

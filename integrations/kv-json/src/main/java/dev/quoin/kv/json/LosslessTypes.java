@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -84,7 +85,7 @@ final class LosslessTypes {
 
   /**
    * Returns whether a value of such a type is certain to be read. A record's constructor may reject
-   * what its accessors return, and Jackson rejects a name with half of a surrogate pair.
+   * or change what its accessors return, and Jackson rejects a name with half of a surrogate pair.
    */
   static boolean isReadable(@Nullable Object value) {
     if (value instanceof Record) {
@@ -115,7 +116,16 @@ final class LosslessTypes {
           return false;
         }
       }
-      var _ = shape.constructor().newInstance(components);
+      Object rebuilt = shape.constructor().newInstance(components);
+      if (rebuilt.equals(value)) {
+        return true;
+      }
+      // The constructor may have copied an array.
+      for (int i = 0; i < components.length; i++) {
+        if (!Objects.deepEquals(components[i], shape.accessors().get(i).invoke(rebuilt))) {
+          return false;
+        }
+      }
       return true;
     } catch (ReflectiveOperationException rejected) {
       return false;

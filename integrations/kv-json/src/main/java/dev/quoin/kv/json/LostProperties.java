@@ -1,10 +1,9 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.api.internal.LossyEncoding;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,24 +18,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
-import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /**
  * Finds a property that Jackson writes from a getter and cannot set again, because its field has
- * another name, as {@code isBlocked} has for {@code blocked}.
+ * another name, as {@code isBlocked} has for {@code blocked}. Also finds one that it can set, but
+ * never writes.
  *
  * <p>A computed getter cannot be set either, and loses nothing. So a property counts as lost only
  * if the copy returns another value, the original keeps returning the same, and the getter's own
@@ -48,17 +44,11 @@ final class LostProperties {
   private static final String UNREADABLE = "(unreadable)";
 
   /** What {@link #comparable} returns for a field that nobody has set. */
-  private static final Set<Object> UNSET = Set.of("null", "false", "0", "0.0", List.of());
-
-  /** What Jackson does with the members of a class, without those that the application excludes. */
-  private record Shape(
-      List<AnnotatedMember> settable,
-      Map<String, AnnotatedMember> unsettable,
-      List<AnnotatedField> unknownFields,
-      boolean hasSetter) {}
+  private static final Set<Object> UNSET =
+      Set.of("null", "false", "0", "0.0", List.of(), Set.of(), Map.of());
 
   private final ObjectMapper mapper;
-  private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
+  private final Map<Class<?>, ClassShape> shapes = new ConcurrentHashMap<>();
 
   LostProperties(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -66,19 +56,49 @@ final class LostProperties {
 
   /**
    * Throws INVALID_ARGUMENT, naming the property, if the copy that was read from JSON has lost one.
+   *
+   * @param isWrittenAlike whether the copy has the same JSON, so that all getters agree
+   * @return the names of the computed properties in the value
    */
-  void check(@Nullable Object value, @Nullable Object copy, Bytes json) {
-    Map<Class<?>, List<Object>> copies = objectsIn(copy);
-    objectsIn(value)
-        .forEach((type, originals) ->
-            compare(type, originals, copies.getOrDefault(type, List.of()), json));
+  Set<String> check(
+      @Nullable Object value, @Nullable Object copy, Bytes json, boolean isWrittenAlike) {
+    Set<String> computed = new HashSet<>();
+    Map<Class<?>, List<Object>> copies = null;
+    for (Map.Entry<Class<?>, List<Object>> originals : objectsIn(value).entrySet()) {
+      Class<?> type = originals.getKey();
+      ClassShape shape = shapeOf(type);
+      computed.addAll(shape.computed);
+      boolean mayLoseGetter =
+          !isWrittenAlike && !shape.unsettable.isEmpty() && !shape.unknownFields.isEmpty();
+      if (mayLoseGetter || !shape.unwritten.isEmpty()) {
+        copies = copies == null ? objectsIn(copy) : copies;
+        List<Object> ofType = copies.getOrDefault(type, List.of());
+        if (ofType.size() >= originals.getValue().size()) {
+          if (mayLoseGetter) {
+            compareGetters(type, originals.getValue(), ofType, json);
+          }
+          compareUnwritten(type, originals.getValue(), ofType, json);
+        }
+      }
+    }
+    return computed;
   }
 
-  private void compare(Class<?> type, List<Object> originals, List<Object> copies, Bytes json) {
-    Shape shape = shapeOf(type);
-    if (copies.size() < originals.size() || shape.unsettable.isEmpty()) {
-      return;
+  private void compareUnwritten(
+      Class<?> type, List<Object> originals, List<Object> copies, Bytes json) {
+    for (AnnotatedField field : shapeOf(type).unwritten) {
+      if (!contents(field, originals).equals(contents(field, copies))) {
+        throw LossyEncoding.refusal(
+            json,
+            "the field %s of %s would not be stored, because Jackson can only set it; add a getter, put @JsonProperty on the field, or exclude it with transient or @JsonIgnore"
+                .formatted(field.getName(), type.getName()));
+      }
     }
+  }
+
+  private void compareGetters(
+      Class<?> type, List<Object> originals, List<Object> copies, Bytes json) {
+    ClassShape shape = shapeOf(type);
     List<AnnotatedField> changed =
         shape.unknownFields.stream()
             .filter(field -> !contents(field, originals).equals(contents(field, copies)))
@@ -87,8 +107,8 @@ final class LostProperties {
       // A class without setters is unlikely to maintain a flag or a cache in an unknown field.
       if (changed.stream()
           .noneMatch(field ->
-              !shape.hasSetter
-                  || isNamedAfter(field, name)
+              (!shape.hasSetter && !shape.readOnly.contains(name))
+                  || ClassShape.isNamedAfter(field, name)
                   || returnsUnsetField(getter, field, originals, copies))) {
         return;
       }
@@ -97,16 +117,15 @@ final class LostProperties {
       if (!before.equals(results(getter, copies))
           && before.equals(results(getter, originals))
           && json.toUtf8().contains('"' + name + '"')) {
-        throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT,
+        String message =
             "the property %1$s of %2$s would be lost when it is read back from JSON; add a setter, put @JsonProperty(\"%1$s\") on its field, or exclude the field with transient or @JsonIgnore"
-                .formatted(name, type.getName()));
+                .formatted(name, type.getName());
+        // No release has accepted a key with any other such property.
+        throw shape.readOnly.contains(name)
+            ? LossyEncoding.refusal(json, message)
+            : KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message);
       }
     });
-  }
-
-  private static boolean isNamedAfter(AnnotatedField field, String property) {
-    return field.getName().matches("(?i)(is|has|m)?_?" + Pattern.quote(property) + "_?");
   }
 
   /**
@@ -132,6 +151,8 @@ final class LostProperties {
       return IntStream.range(0, Array.getLength(held))
           .mapToObj(i -> comparable(Array.get(held, i)))
           .toList();
+    } else if (held instanceof List<?> list) {
+      return list.stream().map(LostProperties::comparable).toList();
     }
     // A lock or a helper without equals differs in every copy, so only its class is compared.
     return held.hashCode() != System.identityHashCode(held) || held instanceof Enum
@@ -195,101 +216,14 @@ final class LostProperties {
       elements.forEach(element -> collect(element, visited, found));
     } else if (!TrustedTypes.isJdk(value.getClass()) && !(value instanceof Enum)) {
       found.computeIfAbsent(value.getClass(), type -> new ArrayList<>()).add(value);
-      shapeOf(value.getClass())
-          .settable
-          .forEach(member -> collect(read(member, value), visited, found));
-    }
-  }
-
-  private Shape shapeOf(Class<?> type) {
-    return shapes.computeIfAbsent(type, this::introspect);
-  }
-
-  private Shape introspect(Class<?> type) {
-    try {
-      return introspect(mapper.constructType(type));
-    } catch (IllegalArgumentException | JacksonException noBean) {
-      // Jackson has written and read the class, so it has a serializer or deserializer of its own.
-      return new Shape(List.of(), Map.of(), List.of(), false);
-    }
-  }
-
-  private Shape introspect(JavaType type) {
-    var reading = mapper.deserializationConfig();
-    BeanDescription read = Beans.asRead(reading, type);
-    Set<String> ignored = ignoredNames(read);
-    Set<String> built = null;
-    Class<?> builderClass =
-        reading.getAnnotationIntrospector().findPOJOBuilder(reading, read.getClassInfo());
-    if (builderClass != null) {
-      BeanDescription builder =
-          reading
-              .classIntrospectorInstance()
-              .introspectForDeserializationWithBuilder(mapper.constructType(builderClass), read);
-      ignored.addAll(ignoredNames(builder));
-      built =
-          builder.findProperties().stream()
-              .filter(property -> property.getMutator() != null)
-              .map(BeanPropertyDefinition::getName)
-              .collect(Collectors.toSet());
-    }
-
-    BeanDescription written = Beans.asWritten(mapper.serializationConfig(), type);
-    boolean hasSetter =
-        written.findProperties().stream()
-            .anyMatch(each ->
-                each.couldSerialize()
-                    && each.couldDeserialize()
-                    && !ignored.contains(each.getName()));
-    Shape shape = new Shape(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), hasSetter);
-    Set<String> known = new HashSet<>(ignored);
-    for (BeanPropertyDefinition property : written.findProperties()) {
-      // Jackson also sets a private field that has a getter, but none if the class has a builder.
-      boolean isSettable =
-          built == null
-              ? property.couldDeserialize() || property.hasField()
-              : built.contains(property.getName());
-      if (isSettable && property.hasField()) {
-        known.add(property.getField().getName());
-      }
-      if (!property.couldSerialize() || ignored.contains(property.getName())) {
-        continue;
-      }
-      if (isSettable) {
-        shape.settable.add(property.hasField() ? property.getField() : property.getAccessor());
-      } else {
-        shape.unsettable.put(property.getName(), property.getAccessor());
+      for (AnnotatedMember member : shapeOf(value.getClass()).nested) {
+        collect(read(member, value), visited, found);
       }
     }
-    for (AnnotatedField field : written.getClassInfo().fields()) {
-      if (isExcluded(field)) {
-        shape.unsettable.keySet().removeIf(name -> isNamedAfter(field, name));
-      } else if (!known.contains(field.getName())) {
-        shape.unknownFields.add(field);
-      }
-    }
-    return shape;
   }
 
-  private Set<String> ignoredNames(BeanDescription bean) {
-    // The ignored names are known only once the properties have been collected.
-    var _ = bean.findProperties();
-    Set<String> ignored = new HashSet<>(bean.getIgnoredPropertyNames());
-    var ofClass =
-        mapper
-            .deserializationConfig()
-            .getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
-    ignored.addAll(ofClass == null ? Set.of() : ofClass.getIgnored());
-    return ignored;
-  }
-
-  private static boolean isExcluded(AnnotatedField field) {
-    JsonProperty property = field.getAnnotation(JsonProperty.class);
-    return field.isTransient()
-        || field.hasAnnotation(JsonIgnore.class)
-        || (property != null && property.access() == JsonProperty.Access.WRITE_ONLY)
-        // JPA and Spring Data each have such an annotation.
-        || Arrays.stream(field.getAnnotated().getAnnotations())
-            .anyMatch(each -> each.annotationType().getSimpleName().equals("Transient"));
+  private ClassShape shapeOf(Class<?> type) {
+    ClassShape known = shapes.get(type);
+    return known != null ? known : shapes.computeIfAbsent(type, _ -> ClassShape.of(mapper, type));
   }
 }

@@ -34,6 +34,17 @@ final class LostSubclasses {
         }
       };
 
+  /** The fields that can hold an object, and that this module may read. */
+  private static final ClassValue<List<Field>> REFERENCES =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          return FIELDS.get(type).stream()
+              .filter(field -> !field.getType().isPrimitive() && field.trySetAccessible())
+              .toList();
+        }
+      };
+
   private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private final ObjectMapper mapper;
@@ -95,11 +106,9 @@ final class LostSubclasses {
 
   private void compareFields(Object value, Object copy) {
     checkFields(value.getClass(), copy.getClass());
-    for (Field field : FIELDS.get(copy.getClass())) {
+    for (Field field : REFERENCES.get(copy.getClass())) {
       try {
-        if (field.trySetAccessible()) {
-          compare(field.get(value), field.get(copy));
-        }
+        compare(field.get(value), field.get(copy));
       } catch (IllegalAccessException e) {
         throw new LinkageError("the field was made accessible", e);
       }

@@ -45,8 +45,8 @@ public final class PolymorphicJsonCodec implements Codec<Object> {
   private final JsonCodec<Object> plain;
 
   private PolymorphicJsonCodec(JsonMapper annotated, JsonMapper plain) {
-    this.annotated = JsonCodec.of(Object.class, annotated);
-    this.plain = JsonCodec.of(Object.class, plain);
+    this.annotated = JsonCodec.ofObjects(Mappers.exact(annotated));
+    this.plain = JsonCodec.ofObjects(Mappers.exact(plain));
   }
 
   /**
