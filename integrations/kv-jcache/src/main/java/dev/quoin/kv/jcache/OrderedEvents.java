@@ -145,7 +145,11 @@ final class OrderedEvents {
         () -> {
           NESTED.set(new ArrayDeque<>());
           try {
-            var _ = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
+            // This thread holds no lock, so a suspected deadlock is only a long wait for another.
+            KeyQueues.Result result;
+            do {
+              result = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
+            } while (result == KeyQueues.Result.DEADLOCKED);
           } finally {
             NESTED.remove();
           }

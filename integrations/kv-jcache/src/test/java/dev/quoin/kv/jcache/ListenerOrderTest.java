@@ -280,6 +280,36 @@ final class ListenerOrderTest {
   }
 
   @Test
+  void eventBehindAVirtualListenerArrivesHoweverLongThatWaitsForAMonitor(@TestKv Kv kv)
+      throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    Object monitor = new Object();
+    Semaphore entered = new Semaphore(0);
+    List<String> events = new CopyOnWriteArrayList<>();
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          entered.release();
+          synchronized (monitor) {
+            events.add(key + value);
+          }
+        });
+
+    synchronized (monitor) {
+      // The put of the second key outlasts the wait for a deadlock behind the first key.
+      for (String key : List.of("a", "b")) {
+        var _ = start(true, () -> mine.put(key, 1));
+        entered.acquire();
+        mine.put(key, 2);
+      }
+    }
+
+    Awaits.until(() -> events.size() == 4);
+    assertThat(events).containsSubsequence("a1", "a2").containsSubsequence("b1", "b2");
+  }
+
+  @Test
   void virtualWriterWaitsForAListenerThatWaitsForTheLockOfAnother(@TestKv Kv kv) throws Exception {
     Cache<String, Integer> mine = open(kv);
     List<Consumer<Runnable>> locks = locks();
