@@ -15,10 +15,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides Hibernate's entities, collections and natural IDs from a process that maps the entity
- * differently. Hibernate caches properties by position, so that process would read them into the
- * wrong fields. The keys stay the same, so all processes share their locks and invalidations.
- * Thread-safe.
+ * Hides Hibernate's entities, collections, natural IDs and query results from a process that maps
+ * their entities differently. Hibernate caches properties by position, so that process would read
+ * them into the wrong fields. The keys stay the same, so all processes share their locks and
+ * invalidations. Thread-safe.
  *
  * <p>Such a value is stored with the {@linkplain EntityShapes shape} of its entity:
  *
@@ -50,6 +50,7 @@ final class HibernateEntries {
   private static final String ITEM = LOCKABLES + "Item";
   private static final String LOCK = LOCKABLES + "SoftLockImpl";
   private static final String ENTITY = "org.hibernate.cache.spi.entry.StandardCacheEntryImpl";
+  private static final String QUERY_RESULT = KEYS + "QueryResultsCacheImpl$CacheItem";
   private static final String COLLECTION = "org.hibernate.cache.spi.entry.CollectionCacheEntry";
 
   /** The owner of the substitutes' locks, which is none of Hibernate's. */
@@ -131,6 +132,8 @@ final class HibernateEntries {
   private @Nullable String entityOf(Object key, Object value) {
     if (is(value, LOCK)) {
       return null;
+    } else if (is(value, QUERY_RESULT)) {
+      return EntityShapes.QUERY_RESULTS;
     }
     Object content = is(value, ITEM) ? field(value, "value") : value;
     boolean hasEntityKey = key.getClass().getName().startsWith(KEYS);

@@ -7,11 +7,14 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.hibernate.Version;
 import org.hibernate.boot.Metadata;
 import org.hibernate.cache.jcache.internal.JCacheAccessImpl;
+import org.hibernate.cache.spi.QueryResultsCache;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
+import org.hibernate.cache.spi.support.DirectAccessRegionTemplate;
 import org.hibernate.cache.spi.support.DomainDataRegionTemplate;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.MappingMetamodel;
@@ -35,12 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class HibernateMappings {
   private final MappingMetamodel model;
+  private final @Nullable QueryResultsCache queries;
   private final Map<String, String> restrictions;
   private final IdentityHashMap<QuoinCache<?, ?>, Map<String, String>> shapes =
       new IdentityHashMap<>();
 
   HibernateMappings(SessionFactoryImplementor factory, Map<String, String> restrictions) {
     this.model = factory.getMappingMetamodel();
+    this.queries = factory.getCache().getDefaultQueryResultsCache();
     this.restrictions = restrictions;
   }
 
@@ -88,6 +93,22 @@ final class HibernateMappings {
       byName.putIfAbsent(cache.getName(), ObjectKeys.digest(byName));
       cache.shapes().addAll(byName);
     });
+    if (queries != null
+        && queries.getRegion() instanceof DirectAccessRegionTemplate region
+        && region.getStorageAccess() instanceof JCacheAccessImpl storage
+        && storage.getUnderlyingCache() instanceof QuoinCache<?, ?> cache) {
+      cache.shapes().addFactory(shapeOfAll());
+    }
+  }
+
+  /** A query can select any entity, also one that is not cached itself. */
+  private String shapeOfAll() {
+    Map<String, String> all = new TreeMap<>();
+    model.forEachEntityDescriptor(
+        entity -> all.put(entity.getEntityName(), shape(entity.getEntityName(), describe(entity))));
+    model.forEachCollectionDescriptor(collection ->
+        all.put(collection.getRole(), shape(collection.getRole(), describe(collection))));
+    return ObjectKeys.digest(all);
   }
 
   private void add(@Nullable CachedDomainDataAccess access, String name, Supplier<Object> mapping) {
@@ -95,11 +116,13 @@ final class HibernateMappings {
         && access.getRegion() instanceof DomainDataRegionTemplate region
         && region.getCacheStorageAccess() instanceof JCacheAccessImpl storage
         && storage.getUnderlyingCache() instanceof QuoinCache<?, ?> cache) {
-      String shape =
-          ObjectKeys.digest(
-              Arrays.asList(Version.getVersionString(), restrictions.get(name), mapping.get()));
-      shapes.computeIfAbsent(cache, _ -> new HashMap<>()).put(name, shape);
+      shapes.computeIfAbsent(cache, _ -> new HashMap<>()).put(name, shape(name, mapping.get()));
     }
+  }
+
+  private String shape(String name, Object mapping) {
+    return ObjectKeys.digest(
+        Arrays.asList(Version.getVersionString(), restrictions.get(name), mapping));
   }
 
   private Object describe(EntityPersister entity) {

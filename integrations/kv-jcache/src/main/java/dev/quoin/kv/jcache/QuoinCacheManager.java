@@ -50,7 +50,7 @@ public final class QuoinCacheManager implements CacheManager {
   private final CapacityRestorer restorer;
   private final Map<String, QuoinCache<?, ?>> caches = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final AtomicBoolean hasWarnedOfShapes = new AtomicBoolean();
+  private final EntityShapes.Shared shapes = new EntityShapes.Shared();
 
   QuoinCacheManager(QuoinCachingProvider provider, Settings settings) {
     this.provider = provider;
@@ -165,7 +165,7 @@ public final class QuoinCacheManager implements CacheManager {
         settings.namespace(),
         name,
         codec,
-        new HibernateEntries(name, codec, new EntityShapes(hasWarnedOfShapes)),
+        new HibernateEntries(name, codec, new EntityShapes(shapes)),
         holdsState,
         keyType,
         valueType);

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
 import javax.cache.CacheManager;
@@ -76,6 +75,7 @@ final class HibernateTest {
               List.of(
                   "/* entity */",
                   "@org.hibernate.annotations.HQLSelect(query = \"from Book where id = ?1\")")),
+          Map.entry("widened", List.of("Integer price = 20", "Long price = 20L")),
           Map.entry("xml", List.of("", "")));
 
   private static final String XML =
@@ -115,6 +115,7 @@ final class HibernateTest {
       @Entity
       class Series {
         @Id long id;
+        @Column(columnDefinition = "numeric(12, 2)") Integer price = 20;
         @OneToMany @JoinColumn(name = "series", nullable = true) Set<Book> books;
       }
 
@@ -268,6 +269,20 @@ final class HibernateTest {
       factory.inTransaction(session -> ((Consumer<String>) session.find(book, 1L)).accept(title));
     }
 
+    /** Returns how many statements a cacheable query of an uncached entity needs. */
+    long queriesToListSeries(String region) {
+      factory.getStatistics().clear();
+      Object series =
+          factory.fromTransaction(session ->
+              session
+                  .createSelectionQuery("from Series", Object.class)
+                  .setCacheable(true)
+                  .setCacheRegion(region)
+                  .getSingleResult());
+      assertThat(series).extracting("price").hasToString("20");
+      return factory.getStatistics().getPrepareStatementCount();
+    }
+
     Object idOf(String property, long prefix) {
       return factory.fromTransaction(session ->
           session.getIdentifier(
@@ -332,6 +347,26 @@ final class HibernateTest {
     assertThat(second.read()).isEqualTo(title + REST);
     first.factory.getCache().evictAllRegions();
     assertThat(first.queriesToRead(title)).isPositive();
+  }
+
+  @Test
+  void cachedQueryIsSharedOnlyBetweenReleasesWithTheSameMappings() throws Exception {
+    option = "hibernate.cache.use_query_cache=true";
+    Release first = new Release("");
+    first.factory.inTransaction(session ->
+        session
+            .createNativeMutationQuery("insert into Series (id, price) values (1, 20)")
+            .executeUpdate());
+    Release same = new Release("none");
+    Release widened = new Release("widened");
+
+    for (String region : List.of("default-query-results-region", "created-at-first-use")) {
+      assertThat(first.queriesToListSeries(region)).isOne();
+      assertThat(same.queriesToListSeries(region)).isZero();
+      assertThat(widened.queriesToListSeries(region)).isOne();
+      assertThat(widened.queriesToListSeries(region)).isZero();
+      assertThat(first.queriesToListSeries(region)).isOne();
+    }
   }
 
   @ParameterizedTest
@@ -429,7 +464,7 @@ final class HibernateTest {
     release.add(1);
     assertThat(release.read()).isEqualTo("Emma" + REST);
     SerializationCodec codec = SerializationCodec.of(release.loader, List.of("*"), "setting");
-    EntityShapes shapes = new EntityShapes(new AtomicBoolean());
+    EntityShapes shapes = new EntityShapes(new EntityShapes.Shared());
     for (String name : List.of("library.Book", "library.Book.reviews")) {
       QuoinCache<?, ?> region = (QuoinCache<?, ?>) release.manager.getCache(name);
       shapes.addAll(Map.of(name, region.shapes().of(name)));
