@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Indexer<V> {
   /** The value of a note for a row that has no entries. The empty value could be a row. */
-  private static final Bytes NO_ROW = utf8("\0no row\0");
+  static final Bytes NO_ROW = utf8("\0no row\0");
 
   /** The keys of a row's entries, or none and the reason why they cannot be computed. */
   private record Computed(NavigableSet<Bytes> keys, @Nullable KvException failure) {}

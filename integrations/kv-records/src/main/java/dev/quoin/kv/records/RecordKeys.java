@@ -1,8 +1,6 @@
 package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.internal.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
@@ -24,12 +22,11 @@ public final class RecordKeys {
   private static final Pattern JOB =
       Pattern.compile(TAG_AND_NAME + QueueLayout.JOB_SUFFIXES + "\\x00");
 
-  private static final Pattern ROW_OR_LIST =
-      Pattern.compile("(?s)(" + TAG_AND_NAME + ")(?:\\x00.+|" + TableLayout.LIST_SUFFIX + "\\x00)");
-
-  private static final Pattern INDEX_KEY = Pattern.compile("(" + TAG_AND_NAME + ")/");
-
-  private static final Bytes LIST_END = Bytes.utf8(TableLayout.LIST_SUFFIX + "\0");
+  /** Matches a row, a list of indexes, a load's mark, or the beginning of a key of an index. */
+  private static final Pattern OF_TABLE =
+      Pattern.compile(
+          "(?s)(%s)(?:\\x00.|(?:%s|/#load)\\x00\\z|/%s(?:#[a-z]+)?\\x00.)"
+              .formatted(TAG_AND_NAME, TableLayout.LIST_SUFFIX, Keys.NAME.pattern()));
 
   private RecordKeys() {}
 
@@ -39,53 +36,15 @@ public final class RecordKeys {
   }
 
   /**
-   * Returns the key of a table's list of indexes, given the key of one of its rows or of that list.
-   * Returns null for any other key.
+   * Returns the table for which a key is a row, the list of indexes or a key of an index, or null.
+   * An application's own keys can have the same form.
    */
-  public static @Nullable Bytes listKeyOf(Bytes key) {
+  public static @Nullable TableKeys tableOf(Bytes key) {
     if (!hasTag(key)) {
       return null;
     }
-    Matcher match = ROW_OR_LIST.matcher(latin1(key));
-    return match.matches() ? key.slice(0, match.end(1)).concat(LIST_END) : null;
-  }
-
-  /** Like {@link #listKeyOf}, given one of the {@linkplain #indexKeysOf keys of its indexes}. */
-  public static @Nullable Bytes listKeyOfIndexKey(Bytes key) {
-    if (!hasTag(key)) {
-      return null;
-    }
-    Matcher match = INDEX_KEY.matcher(latin1(key));
-    return match.lookingAt() ? key.slice(0, match.end(1)).concat(LIST_END) : null;
-  }
-
-  /** Returns the range of a table's rows, given the key of its list. */
-  public static KeyRange rowsOf(Bytes listKey) {
-    return Keys.under(nameOf(listKey).concat(Bytes.utf8("\0")));
-  }
-
-  /** Returns the range of all keys of a table's indexes, given the key of its list. */
-  public static KeyRange indexKeysOf(Bytes listKey) {
-    return KeyRange.prefix(nameOf(listKey).concat(Bytes.utf8("/")));
-  }
-
-  private static Bytes nameOf(Bytes listKey) {
-    return listKey.slice(0, listKey.length() - LIST_END.length());
-  }
-
-  /** Returns whether a table's list has an index that is not dropped. */
-  public static boolean hasIndex(Bytes list) {
-    return IndexList.hasIndex(list);
-  }
-
-  /** Returns a text such as {@code table orders of shop} for the key of a list. */
-  public static String describeTable(Bytes listKey) {
-    String name = nameOf(listKey).toUtf8();
-    int endOfTag = name.indexOf('}');
-    return "table "
-        + name.substring(endOfTag + 2)
-        + " of "
-        + Escapes.of(name.substring(1, endOfTag));
+    Matcher match = OF_TABLE.matcher(latin1(key));
+    return match.lookingAt() ? new TableKeys(key.slice(0, match.end(1))) : null;
   }
 
   private static boolean hasTag(Bytes key) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * ("orders/customer#notes", 1, key)     a note; see {@link Indexer}
  * ("orders/customer#build", 1)          the key at which the build continues
  * ("orders/reference#fence", 1)         empty; see {@link UniqueCheck}
+ * ("orders/#load")                      exists while a load fills the table; see {@link TableKeys}
  * </pre>
  *
  * <p>In a unique index, a value with a null component has the longer form of an entry.
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableLayout<K, V> {
   static final String LIST_SUFFIX = "#indexes";
+  static final String NOTES_SUFFIX = "#notes";
 
   private static final Logger LOG = System.getLogger(Table.class.getName());
 
@@ -88,7 +90,7 @@ final class TableLayout<K, V> {
   }
 
   Bytes notes(IndexId index) {
-    return indexKey(index, "#notes");
+    return indexKey(index, NOTES_SUFFIX);
   }
 
   /** Returns the range of the entries, notes, progress and fences of all indexes. */

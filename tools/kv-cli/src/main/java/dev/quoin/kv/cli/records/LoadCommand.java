@@ -97,7 +97,9 @@ public final class LoadCommand extends StoreCommand {
       Progress progress =
           new Progress(
               terminal(), "acknowledged", input.size(), () -> store.syncIfDeferred(opened));
-      new RecordLoader(input, new IndexedRows(opened.kv(), keyspace), target, progress).run(skip);
+      try (TableLoad tables = new TableLoad(opened.kv(), keyspace)) {
+        new RecordLoader(input, tables, target, progress).run(skip);
+      }
     }
     return 0;
   }

@@ -8,9 +8,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of a file in chunks, with several chunks in flight. A record counts as
@@ -22,24 +21,23 @@ final class RecordLoader {
 
   private static final int CHUNK_RECORDS = 512;
 
-  /**
-   * A write in flight.
-   *
-   * @param lists its lists of indexes, which are written only after all earlier records. Otherwise
-   *     a load that continues after a failure could find a table with indexes, and rows missing.
-   */
-  private record Chunk(CompletableFuture<?> written, int records, List<FileRecord> lists) {}
+  /** A write in flight. */
+  private record Chunk(CompletableFuture<?> written, int records) {}
+
+  private interface Source {
+    @Nullable FileRecord next() throws IOException;
+  }
 
   private final LoadInput input;
-  private final IndexedRows rows;
+  private final TableLoad tables;
   private final LoadTarget target;
   private final Progress progress;
   private final Deque<Chunk> inFlight = new ArrayDeque<>();
   private long acknowledged;
 
-  RecordLoader(LoadInput input, IndexedRows rows, LoadTarget target, Progress progress) {
+  RecordLoader(LoadInput input, TableLoad tables, LoadTarget target, Progress progress) {
     this.input = input;
-    this.rows = rows;
+    this.tables = tables;
     this.target = target;
     this.progress = progress;
   }
@@ -49,41 +47,54 @@ final class RecordLoader {
    * failure.
    */
   void run(long skipped) throws IOException {
-    for (; acknowledged < skipped; acknowledged++) {
-      if (input.next() == null) {
+    while (acknowledged < skipped) {
+      List<FileRecord> records = next(input::next, skipped - acknowledged);
+      if (records.isEmpty()) {
         throw new UsageException(
             "--skip: %s (expected: at most the file's %s records)"
                 .formatted(skipped, acknowledged));
       }
+      var _ = tables.take(records, true);
+      acknowledged += records.size();
     }
     try {
-      for (List<FileRecord> records = next(); !records.isEmpty(); records = next()) {
-        rows.check(records);
-        Map<Boolean, List<FileRecord>> byIsList =
-            records.stream().collect(Collectors.partitioningBy(IndexedRows::isList));
-        inFlight.add(
-            new Chunk(
-                target.write(byIsList.getOrDefault(false, List.of())),
-                records.size(),
-                byIsList.getOrDefault(true, List.of())));
-        if (inFlight.size() > target.maxInFlight()) {
-          acknowledge(inFlight.remove());
-        }
+      for (var records = next(input::next); !records.isEmpty(); records = next(input::next)) {
+        write(tables.take(records, false), records.size());
+      }
+      for (var rest = next(tables::nextForeign);
+          !rest.isEmpty();
+          rest = next(tables::nextForeign)) {
+        write(rest, 0);
       }
       while (!inFlight.isEmpty()) {
         acknowledge(inFlight.remove());
       }
+      tables.finish();
     } finally {
       progress.end(acknowledged);
     }
   }
 
-  /** Returns the next chunk of records, or an empty list at the end of the file. */
-  private List<FileRecord> next() throws IOException {
+  private void write(List<FileRecord> records, int ofFile) {
+    inFlight.add(
+        new Chunk(
+            records.isEmpty() ? CompletableFuture.completedFuture(null) : target.write(records),
+            ofFile));
+    if (inFlight.size() > target.maxInFlight()) {
+      acknowledge(inFlight.remove());
+    }
+  }
+
+  private static List<FileRecord> next(Source source) throws IOException {
+    return next(source, CHUNK_RECORDS);
+  }
+
+  /** Returns the next chunk of records, or an empty list at their end. */
+  private static List<FileRecord> next(Source source, long max) throws IOException {
     List<FileRecord> records = new ArrayList<>();
     long bytes = 0;
-    while (records.size() < CHUNK_RECORDS && bytes < CHUNK_BYTES) {
-      FileRecord record = input.next();
+    while (records.size() < Math.min(max, CHUNK_RECORDS) && bytes < CHUNK_BYTES) {
+      FileRecord record = source.next();
       if (record == null) {
         break;
       }
@@ -95,9 +106,6 @@ final class RecordLoader {
 
   private void acknowledge(Chunk oldest) {
     Futures.join(oldest.written);
-    if (!oldest.lists.isEmpty()) {
-      Futures.join(target.write(oldest.lists));
-    }
     acknowledged += oldest.records;
     progress.at(acknowledged, input.bytesRead());
   }

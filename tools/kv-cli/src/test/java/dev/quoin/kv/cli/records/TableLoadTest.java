@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loads dumps of a table with a unique index, whose rows fill several chunks. */
-class IndexedRowsTest {
+class TableLoadTest {
   private static final int ROWS = 1_200;
   private static final Index<String, String> MAIL = Index.unique("mail", String.class, it -> it);
   private static final String ROWS_ONLY = "{shop}(\"users\")";
@@ -93,12 +93,78 @@ class IndexedRowsTest {
   }
 
   @Test
-  void dumpIsRefusedIfItsListWouldHideTheNotesOfLaterRows() {
+  void listOfADumpDoesNotHideTheNotesOfLaterRows() {
     withStore(shop -> shop.table("users", Long.class, Codec.utf8()).insert(-1L, "noted"));
+
+    load();
+
+    assertIndexed(ROWS + 1);
+  }
+
+  @Test
+  void dumpWithItsEntriesFirstLeavesTheIndexOfAChangedTableIntact() throws IOException {
+    Files.write(file, Files.readAllLines(file).reversed());
+    withTable(users -> {
+      users.put(1_000L, "moved");
+      users.insert(-1L, "u1000");
+    });
 
     assertRefused();
 
+    withTable(users -> assertThat(users.by(MAIL).find("u1000")).contains(new Row<>(-1L, "u1000")));
     assertIndexed(ROWS + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void wholeDumpIsCopiedExactlyWithItsIndexesBuilt(boolean hasOtherTable) throws IOException {
+    Index<String, String> sparse = Index.of("a", String.class, it -> it.equals("u1") ? it : null);
+    withStore(shop ->
+        shop.table("users", Long.class, Codec.utf8(), MAIL, sparse)
+            .awaitIndexes(Duration.ofMinutes(1)));
+    dump("{shop}");
+    String dumped = Files.readString(file);
+    store = directory.resolve("other");
+    if (hasOtherTable) {
+      kv.succeed("put", "{other}", "1", "--data", store);
+    }
+
+    load();
+
+    dump("{shop}");
+    assertThat(file).hasContent(dumped);
+    withTable(users -> assertThat(users.by(MAIL).find("u7")).contains(new Row<>(7L, "u7")));
+  }
+
+  @Test
+  void wholeDumpDoesNotHideRowsThatWereLoadedBefore() throws IOException {
+    withTable(users -> users.insert(-1L, "earlier"));
+    Path whole = Files.copy(file, directory.resolve("whole.jsonl"));
+    dump(ROWS_ONLY);
+    store = directory.resolve("other");
+    load();
+
+    file = whole;
+    load();
+
+    assertIndexed(ROWS + 1);
+  }
+
+  @Test
+  void keysThatOnlyLookLikeThoseOfATableAreStored() throws IOException {
+    store = directory.resolve("own");
+    for (String key : List.of("{t}(\"docs\", 1)", "{t}(\"docs/readme\", 1, 2)")) {
+      kv.succeed("put", key, "1", "--readable", "--data", store);
+    }
+    dump("{t}");
+    String dumped = Files.readString(file);
+    store = directory.resolve("other");
+
+    load();
+
+    dump("{t}");
+    assertThat(file).hasContent(dumped);
+    assertThat(dumped).hasLineCount(2);
   }
 
   @Test
