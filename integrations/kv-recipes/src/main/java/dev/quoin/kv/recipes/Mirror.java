@@ -177,7 +177,8 @@ public final class Mirror<K, V> implements AutoCloseable {
 
   /**
    * Returns whether the mirror is complete and at most three seconds behind. That requires a recent
-   * response of the store, so an outage makes this false, and so does a slow listener.
+   * response of every shard of the range, so an outage makes this false, and so does a slow
+   * listener.
    */
   public boolean isCurrent() {
     RangeFeed open = feed;

@@ -11,6 +11,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.internal.watch.ExpiryReads;
 import dev.quoin.kv.internal.watch.FetchingWatch;
+import dev.quoin.kv.internal.watch.HeardShards;
 import dev.quoin.kv.internal.watch.WatchAnswer;
 import dev.quoin.kv.internal.wire.ValueWithExpiry;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * time, and when the store last responded. One thread reads the pages and changes, and any thread
  * may ask for the times.
  *
- * <p>A cluster reports expiries only once its rolling upgrade is finished, and an application's own
- * {@link Keyspace} never does. An expired entry then stays until the watch removes it.
+ * <p>A cluster of the previous release reports expiries only at its latest feature level, and an
+ * application's own {@link Keyspace} never does. An expired entry then stays until the watch
+ * removes it.
  */
 final class RangeFeed implements AutoCloseable {
   /** The time between attempts to get expiries from a store that has refused them. */
@@ -43,6 +45,7 @@ final class RangeFeed implements AutoCloseable {
   private final Clock clock;
   private final Watch watch;
   private final boolean hasExpiries;
+  private final @Nullable HeardShards shards;
   private volatile @Nullable WatchAnswer answer;
 
   /** An earlier result of {@link #storeMillis}. An expired entry must not return. */
@@ -71,6 +74,7 @@ final class RangeFeed implements AutoCloseable {
     WatchAnswer first = lastAnswer(watch);
     this.answer = first;
     this.hasExpiries = hasTime(first);
+    this.shards = watch instanceof FetchingWatch own ? own.followShards() : null;
     this.heardNanos = clock.nanos();
     this.refusedNanos = heardNanos;
   }
@@ -183,12 +187,16 @@ final class RangeFeed implements AutoCloseable {
     }
   }
 
-  /** Returns the time since the store last responded, plus the age of the change that it sent. */
+  /**
+   * Returns the time since the store last responded, plus the age of the change that it sent. If a
+   * shard has been silent for longer, returns that time.
+   */
   long lagNanos() {
     WatchAnswer last = answer;
-    return last == null
+    return last == null || shards == null
         ? clock.nanos() - heardNanos
-        : last.ageNanos() + TimeUnit.MILLISECONDS.toNanos(backlogMillis);
+        : Math.max(
+            last.ageNanos() + TimeUnit.MILLISECONDS.toNanos(backlogMillis), shards.doubtNanos());
   }
 
   @Override

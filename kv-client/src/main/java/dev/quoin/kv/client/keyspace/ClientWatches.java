@@ -85,6 +85,11 @@ public final class ClientWatches implements WatchableStore {
   }
 
   @Override
+  public CompletableFuture<?> probe(Request.Revalidate request, Duration timeout) {
+    return calls.async().call(timeout.toNanos(), request, response -> response);
+  }
+
+  @Override
   public void pause(Duration time) {
     calls.pause(scheduler, time);
   }

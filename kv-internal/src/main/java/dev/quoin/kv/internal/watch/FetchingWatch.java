@@ -8,6 +8,12 @@ public interface FetchingWatch extends Watch {
   /** Returns the store's last response, or null if there was none. Any thread may call this. */
   @Nullable WatchAnswer lastAnswer();
 
+  /**
+   * Begins to check that all shards respond, which may cost requests. Only the consumer may call
+   * this.
+   */
+  HeardShards followShards();
+
   /** Returns whether changes are fetched but undelivered. Only the consumer may call this. */
   boolean hasBuffered();
 }

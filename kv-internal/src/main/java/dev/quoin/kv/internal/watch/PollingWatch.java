@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Queue;
@@ -31,6 +32,8 @@ public final class PollingWatch implements FetchingWatch {
   /** The maximum time that the store holds a poll open before returning an empty response. */
   static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
   private final WatchableStore store;
   private final Platform platform;
   private final String keyspace;
@@ -38,7 +41,7 @@ public final class PollingWatch implements FetchingWatch {
   private final boolean previous;
   private final boolean withExpiries;
 
-  /** Fetched but undelivered changes. Only the consumer accesses this and the next four fields. */
+  /** Fetched but undelivered changes. Only the consumer accesses this and the next six fields. */
   private final Queue<Change> buffer = new ArrayDeque<>();
 
   /** The position after the last fetched change, where the next poll starts. */
@@ -51,6 +54,8 @@ public final class PollingWatch implements FetchingWatch {
   private WatchToken deliveredUpTo;
 
   private int failures;
+  private long sentNanos;
+  private @Nullable HeardShards shards;
 
   private volatile @Nullable CompletableFuture<Response.Changes> pendingPoll;
   private volatile @Nullable WatchSubscription subscription;
@@ -104,6 +109,13 @@ public final class PollingWatch implements FetchingWatch {
     return lastAnswer;
   }
 
+  @Override
+  public HeardShards followShards() {
+    var probe = new Request.Revalidate(keyspace, List.of(range), Bytes.EMPTY);
+    shards = new HeardShards(platform.clock(), () -> store.probe(probe, PROBE_TIMEOUT));
+    return shards;
+  }
+
   /**
    * Returns a function that opens a watch of any range at this watch's current position, without a
    * request. Any thread may use it, even after this watch is closed.
@@ -128,6 +140,9 @@ public final class PollingWatch implements FetchingWatch {
     fetchedUpTo = reached;
     failures = 0;
     deliveredUpTo = buffer.isEmpty() ? fetchedUpTo : deliveredUpTo;
+    if (shards != null) {
+      shards.record(sentNanos, reached);
+    }
   }
 
   @Override
@@ -198,6 +213,7 @@ public final class PollingWatch implements FetchingWatch {
   /** Sends a poll for the next changes. */
   CompletableFuture<Response.Changes> sendPoll(Duration time) {
     Duration wait = time.compareTo(MAX_WAIT) < 0 ? time : MAX_WAIT;
+    sentNanos = platform.clock().nanos();
     CompletableFuture<Response.Changes> next = store.ask(request(wait));
     pendingPoll = next;
     if (closed) {

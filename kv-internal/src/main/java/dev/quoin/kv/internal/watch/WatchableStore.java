@@ -23,6 +23,14 @@ public interface WatchableStore {
    */
   Response.Changes await(CompletableFuture<Response.Changes> answer);
 
+  /**
+   * Sends a request that succeeds only if every shard of its ranges has a majority, without waiting
+   * for the response. A store without shards need not override this.
+   */
+  default CompletableFuture<?> probe(Request.Revalidate request, Duration timeout) {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** Sleeps for the given time. May return early if the store is closed. */
   void pause(Duration time);
 }

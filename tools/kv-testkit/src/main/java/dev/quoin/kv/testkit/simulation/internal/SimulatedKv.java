@@ -247,6 +247,11 @@ public final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
     }
 
     @Override
+    public CompletableFuture<?> probe(Request.Revalidate request, Duration time) {
+      return remote.send(request, time);
+    }
+
+    @Override
     public Response.Changes await(CompletableFuture<Response.Changes> answer) {
       return cluster.await(answer);
     }
