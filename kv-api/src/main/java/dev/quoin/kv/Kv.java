@@ -37,7 +37,10 @@ public interface Kv extends AutoCloseable {
    */
   Keyspace keyspace(String name);
 
-  /** Returns the names of all existing keyspaces, in sorted order. */
+  /**
+   * Returns the names of all existing keyspaces, in sorted order. In a cluster, this needs a
+   * majority of the catalog's replicas.
+   */
   Set<String> keyspaces();
 
   /**

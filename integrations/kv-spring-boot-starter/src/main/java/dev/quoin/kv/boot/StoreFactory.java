@@ -164,7 +164,7 @@ record StoreFactory(
     KvClient client = builder.build();
     try {
       if (properties.connectAtStartup()) {
-        var _ = client.keyspaces();
+        connect(client);
       }
       return new Opened(client, client::close, null);
     } catch (KvException e) {
@@ -215,6 +215,19 @@ record StoreFactory(
           "Cannot load the SSL bundle '%s': %s".formatted(name, e.getMessage()),
           "Check quoin.ssl.bundle and the properties under spring.ssl.bundle.",
           e);
+    }
+  }
+
+  /** Signs in to a node that serves. Its own shard map needs no majority, so an outage passes. */
+  private static void connect(KvClient client) {
+    try {
+      var _ = client.admin().map();
+    } catch (KvException e) {
+      if (!e.isUnsupportedOperation()) {
+        throw e;
+      }
+      // A standalone node has no map, but a node that the client cannot use gives that code too.
+      var _ = client.keyspaces();
     }
   }
 }

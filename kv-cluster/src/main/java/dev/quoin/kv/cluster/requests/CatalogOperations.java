@@ -64,8 +64,8 @@ final class CatalogOperations {
     return new ShardMap(map.clusterId(), map.epoch(), map.nodes(), pools, map.keyspaces());
   }
 
-  static Answer keyspaces(RoutingContext routing) {
-    return Answer.of(new Response.Names(List.copyOf(routing.map().keyspaces().keySet())));
+  Answer keyspaces() {
+    return Answer.of(new Response.Names(List.copyOf(cluster.shardMap().keyspaces().keySet())));
   }
 
   /** Creates a pool, placing its shards with regard to the existing ones. */

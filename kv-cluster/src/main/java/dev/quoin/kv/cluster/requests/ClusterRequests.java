@@ -352,7 +352,10 @@ public final class ClusterRequests implements RequestService {
       case Request.ReadSnapshot read -> snapshots.read(routing, read);
       case Request.CloseSnapshot close -> completed(snapshots.close(routing, close));
       case Request.GetShardMap get -> completed(catalog.map(routing, get));
-      case Request.ListKeyspaces _ -> completed(CatalogOperations.keyspaces(routing));
+      case Request.ListKeyspaces list ->
+          list.mayLag()
+              ? completed(catalog.keyspaces())
+              : cluster.catchUp(routing.deadlineNanos()).thenApply(current -> catalog.keyspaces());
       case Request.Put _,
           Request.Update _,
           Request.Delete _,

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       catalog itself refuses a second creation.
  *   <li>before a sequential read or a watch whose client has seen a split that this node has not,
  *       because it would otherwise read a parent's replica that has not applied its seal.
+ *   <li>before it lists the keyspaces for {@code Kv.keyspaces} or {@code FLUSHALL}.
  *   <li>before it routes a call again that may have met a dropped keyspace.
  *   <li>before each round of evictions, because a client may have removed the capacity and then
  *       written more.
@@ -57,8 +58,9 @@ import org.jspecify.annotations.Nullable;
  *       step that of its attempt, so a late one cannot be taken for the current one.
  *   <li><b>Which replicas of an eventual shard form a quorum.</b> A call carries the epoch of its
  *       members, and a replica rejects one whose members are out of date.
- *   <li><b>What {@code kv keyspace list} and {@code kv status} show.</b> Nothing depends on it. A
- *       change returns once the running nodes have applied it, or after a short wait.
+ *   <li><b>What the console, {@code INFO}, {@code kv keyspace list} and {@code kv status} show.</b>
+ *       Nothing depends on it. A change returns once the running nodes have applied it, or after a
+ *       short wait.
  * </ul>
  */
 final class CatalogBarrier {

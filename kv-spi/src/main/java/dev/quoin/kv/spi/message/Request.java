@@ -102,8 +102,18 @@ public sealed interface Request {
     }
   }
 
-  /** Lists the names of the keyspaces. The response is {@link Response.Names}. */
-  record ListKeyspaces() implements Request {}
+  /**
+   * Lists the names of the keyspaces. The response is {@link Response.Names}.
+   *
+   * @param mayLag whether a cluster node answers from its own copy of the catalog, which needs no
+   *     majority but may lack a keyspace. A transport may drop the flag
+   */
+  record ListKeyspaces(boolean mayLag) implements Request {
+    /** Asks for all keyspaces that exist when the request is sent. */
+    public ListKeyspaces() {
+      this(false);
+    }
+  }
 
   /**
    * Registers a session. Idempotent. The response is {@link Response.Done}, sent once the session

@@ -16,7 +16,7 @@ final class KeyspaceCalls {
 
   static NextAction list(HttpCall call) {
     return NextAction.send(
-        new Request.ListKeyspaces(),
+        new Request.ListKeyspaces(/* mayLag= */ true),
         Response.Names.class,
         names ->
             HttpReply.json(

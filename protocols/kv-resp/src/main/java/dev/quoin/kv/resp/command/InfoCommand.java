@@ -88,7 +88,7 @@ final class InfoCommand {
 
   private Step findKeyspaces() {
     return new RespCall<>(
-        new Request.ListKeyspaces(),
+        new Request.ListKeyspaces(/* mayLag= */ true),
         Response.Names.class,
         (names, out) ->
             count(

@@ -70,7 +70,7 @@ public final class SubscribeCommand {
     return command.wanted.stream().allMatch(each -> each.keyspace() != null)
         ? command.assignWatches(List.of())
         : RespCall.exclusive(
-            new Request.ListKeyspaces(),
+            new Request.ListKeyspaces(/* mayLag= */ true),
             Response.class,
             (response, out) ->
                 response instanceof Response.Names names

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +133,7 @@ public final class KeyspaceCommand {
 
     private void printSizes(OpenStore opened) throws IOException {
       RowPrinter rows = new RowPrinter(format, terminal(), "keyspace", "entries", "bytes");
-      for (String name : opened.kv().keyspaces()) {
+      for (String name : Definitions.knownKeyspaces(opened.kv())) {
         try {
           Usage usage = CountCommand.usage(opened.kv().keyspace(name), KeyRange.all());
           rows.add(name, usage.entries(), usage.bytes());
@@ -160,7 +159,7 @@ public final class KeyspaceCommand {
               "quota",
               "capacityEntries",
               "capacityBytes");
-      for (String name : new TreeSet<>(opened.kv().keyspaces())) {
+      for (String name : Definitions.knownKeyspaces(opened.kv())) {
         Definitions.Visible each = definitions.of(name);
         rows.add(
             name,

@@ -15,7 +15,9 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the definitions of keyspaces from any kind of store. */
@@ -58,6 +60,12 @@ public final class Definitions {
       }
       return null;
     }
+  }
+
+  /** Returns the sorted names of the keyspaces that one node knows, which needs no majority. */
+  public static Set<String> knownKeyspaces(Kv kv) {
+    ShardMap map = clusterMap(kv);
+    return map == null ? kv.keyspaces() : new TreeSet<>(map.keyspaces().keySet());
   }
 
   /** Returns a keyspace's limits, or null on a standalone node, which does not list them. */

@@ -6,6 +6,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.cli.command.Definitions;
 import dev.quoin.kv.cli.command.UsageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,8 @@ final class ShellCompleter implements Completer {
     String word = line.word().substring(0, line.wordCursor());
     try {
       if (line.wordIndex() > 0 && line.words().get(line.wordIndex() - 1).equals("--keyspace")) {
-        store.get().keyspaces().forEach(name -> candidates.add(new Candidate(name)));
+        Definitions.knownKeyspaces(store.get())
+            .forEach(name -> candidates.add(new Candidate(name)));
       } else if (line.wordIndex() == 1 && !word.startsWith("-") && takesKey(line.words().get(0))) {
         keys(line.words(), word).forEach(key -> candidates.add(new Candidate(key)));
       } else {

@@ -39,6 +39,31 @@ class StaleCatalogTest {
   }
 
   @Test
+  void nodeThatMissedACreationListsKeyspacesOnlyForACallerWhoAcceptsLag() {
+    try (ClusterDriver cluster = ClusterDriver.start(SimulationOptions.defaults(), 1)) {
+      cluster.run(Duration.ofSeconds(2));
+      cluster.cut("n3");
+      cluster.run(Duration.ofSeconds(5));
+      SimulatedNode behind = cluster.node("n3");
+      cluster.await(
+          call(
+              cluster.node("n1"),
+              new Request.CreateKeyspace("late", "", RouteRule.whole()),
+              10_000));
+
+      CompletableFuture<Response> lagging = call(behind, new Request.ListKeyspaces(true), 100);
+      CompletableFuture<Response> hurried = call(behind, new Request.ListKeyspaces(), 1_000);
+      cluster.run(Duration.ofSeconds(2));
+      assertThat(((Response.Names) cluster.await(lagging)).names()).doesNotContain("late");
+      assertThat(hurried).isCompletedExceptionally();
+
+      cluster.heal();
+      Response current = cluster.await(call(behind, new Request.ListKeyspaces(), 30_000));
+      assertThat(((Response.Names) current).names()).contains("late");
+    }
+  }
+
+  @Test
   void leaderThatIsBrieflyCutOffLearnsOfADropFromItsLog() {
     try (ClusterDriver cluster = DropDrill.start(SimulationOptions.defaults(), 1)) {
       DropDrill drill = new DropDrill(cluster);
