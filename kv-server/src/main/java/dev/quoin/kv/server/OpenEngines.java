@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineStatistics;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -31,7 +33,7 @@ final class OpenEngines {
     engines.add(new WeakReference<>(engine));
   }
 
-  /** Returns a factory whose engines are tracked. */
+  /** Returns a factory whose engines are tracked, except those that only a salvage reads. */
   StorageEngineFactory track(StorageEngineFactory factory) {
     return new StorageEngineFactory() {
       @Override
@@ -42,6 +44,21 @@ final class OpenEngines {
       @Override
       public boolean holdsLongKeys() {
         return factory.holdsLongKeys();
+      }
+
+      @Override
+      public void checkSettings(Map<String, String> settings) {
+        factory.checkSettings(settings);
+      }
+
+      @Override
+      public Optional<Path> defaultDirectory() {
+        return factory.defaultDirectory();
+      }
+
+      @Override
+      public boolean recognizes(FileStore files, Path directory) {
+        return factory.recognizes(files, directory);
       }
 
       @Override

@@ -19,6 +19,7 @@ import dev.quoin.kv.cluster.Verdict;
 import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.simulation.ClusterOperations;
+import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
@@ -80,6 +81,21 @@ class RebuildTest {
 
   private boolean hasFolder(String node, String folder) {
     return cluster.node(node).hasFile(Path.of("/" + node, folder));
+  }
+
+  @Test
+  void replicaWithoutItsMarkerIsRebuilt() {
+    start(3);
+    String replica = "groups/" + operator.group();
+    cluster.kill("n3");
+    cluster.node("n3").deleteFile(Path.of("/n3", replica, "engine-1", EngineDirectory.MARK));
+    cluster.restart("n3");
+
+    cluster.until("n3 to find the damage", () -> health("n3") != null);
+    cluster.until("n3 to be rebuilt", () -> health("n3") == null);
+    cluster.kill("n1");
+
+    assertThat(entries(keyspace)).isEqualTo(written);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.quoin.kv.cluster.shard.state.Cell;
 import dev.quoin.kv.cluster.shard.state.RangeTombstone;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Damage;
@@ -72,6 +73,11 @@ public final class EngineFaults implements StorageEngineFactory {
   @Override
   public void checkSettings(Map<String, String> settings) {
     factory.checkSettings(settings);
+  }
+
+  @Override
+  public boolean recognizes(FileStore files, Path directory) {
+    return factory.recognizes(files, directory);
   }
 
   @Override

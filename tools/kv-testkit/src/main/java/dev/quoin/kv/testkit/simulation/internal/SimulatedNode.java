@@ -389,6 +389,11 @@ public final class SimulatedNode {
     return new StatusFacts(running().node.facts());
   }
 
+  /** Returns the reasons that this node sees why no node may stop. */
+  public List<String> stopObstacles() {
+    return Objects.requireNonNull(running().node.cluster()).memberStatus().stopObstacles();
+  }
+
   public boolean isPaused() {
     return running != null && running.process.isPaused();
   }
@@ -513,6 +518,15 @@ public final class SimulatedNode {
       }
     }
     return changed;
+  }
+
+  /** Deletes a file from this node's disk. */
+  public void deleteFile(Path file) {
+    try {
+      disk.delete(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Replaces a corrupted disk with an empty one, as an operator would. */
