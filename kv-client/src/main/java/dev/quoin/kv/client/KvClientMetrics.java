@@ -6,7 +6,6 @@ import dev.quoin.kv.client.naming.ClientNames;
 import dev.quoin.kv.spi.transport.Endpoint;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.ArrayList;
@@ -196,9 +195,7 @@ public final class KvClientMetrics implements ClientListener {
   }
 
   private void count(String name, Tags tags) {
-    // Micrometer 1.15 lacks the overload for Tags.
-    Iterable<Tag> all = tags.and(CLIENT, clientName);
-    registry.counter(PREFIX + name, all).increment();
+    registry.counter(PREFIX + name, tags.and(CLIENT, clientName)).increment();
   }
 
   private static Tags node(Endpoint endpoint) {

@@ -30,17 +30,10 @@ record ClientDurableReads(Calls calls, ShardMaps maps, String keyspace, long nan
 
   /** The check of a range, however small, covers all keys of a node. */
   void awaitAll(Bytes anyKey) {
-    if (isStandalone() && keyspaceExists()) {
+    if (isStandalone()) {
       Check range = new Check.RangeUnchanged(keyspace, KeyRange.single(anyKey), 0, 0);
       check(List.of(range));
     }
-  }
-
-  /** A node of the previous release would create an absent keyspace to check a range. */
-  private boolean keyspaceExists() {
-    Request ask = new Request.GetKeyspace(keyspace);
-    return Calls.await(calls.call(nanos, ask, Response.Defined.class, Response.Defined::number))
-        != 0;
   }
 
   /** A new client may not know yet, and on a cluster a check would create an absent keyspace. */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * including those to the pool's pings, and one failure opens it again.
  *
  * <p>State changes are detected by polling, because registering an event listener makes
- * Resilience4j allocate an event for every call. This class times the open state itself, because
- * Resilience4j 2.2, which Spring Cloud selects, cannot be configured with the platform's clock.
+ * Resilience4j allocate an event for every call. This class times the open state itself, because a
+ * call must know whether that ends before its deadline, and Resilience4j does not say when it ends.
  */
 final class NodeBreaker {
 

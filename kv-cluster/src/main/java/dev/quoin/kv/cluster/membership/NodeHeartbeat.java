@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param founders the {@linkplain Founders#digest digest} of its list while it waits to found a
  *     cluster; otherwise 0, as it is if its release does not report one
  * @param consensus the name of its consensus
- * @param holdsLongKeys whether its engine holds long keys; null until the cluster has the feature
- *     level for them, because an older node would take the field for a group that is catching up
+ * @param holdsLongKeys whether its engine holds long keys; null from a node of the previous release
+ *     whose cluster lacks the feature level for them
  */
 public record NodeHeartbeat(
     NodeIdentity identity,
@@ -55,9 +55,8 @@ public record NodeHeartbeat(
     @Nullable Boolean holdsLongKeys) {
   private static final int FORMAT = 1;
 
-  // Nodes up to preview 14 reject extra fields, so these values are sent as entries of the
-  // catchingUp map, under negative group numbers. This release ignores extra fields, so the
-  // next one can append its own.
+  // These values are entries of the catchingUp map, under negative group numbers. A reader ignores
+  // whatever follows that map, so a new field can be appended instead.
   private static final long FEATURE_LEVEL = -1;
   private static final long SYSTEM_MILLIS = -2;
   private static final long LEAD_MILLIS = -3;

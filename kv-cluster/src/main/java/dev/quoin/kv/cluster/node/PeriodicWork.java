@@ -2,7 +2,6 @@ package dev.quoin.kv.cluster.node;
 
 import dev.quoin.kv.cluster.ClusterOptions;
 import dev.quoin.kv.cluster.catalog.CatalogState;
-import dev.quoin.kv.cluster.catalog.Levels;
 import dev.quoin.kv.cluster.controller.LeadershipHandover;
 import dev.quoin.kv.cluster.hosting.PeriodicTask;
 import dev.quoin.kv.cluster.hosting.Replication;
@@ -127,7 +126,7 @@ final class PeriodicWork {
         local == null ? null : local.admission().own(),
         Founders.digest(identity, options.founders().keySet()),
         context.consensus(),
-        view.state().featureLevel() >= Levels.LONG_KEYS ? context.holdsLongKeys() : null);
+        context.holdsLongKeys());
   }
 
   /** Returns the replicas on this node that are not healthy, by group. */

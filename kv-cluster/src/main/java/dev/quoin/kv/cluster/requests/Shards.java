@@ -85,7 +85,7 @@ final class Shards {
 
   /** Returns a feature that a request needs and the cluster's level does not include, or null. */
   @Nullable Feature missingFeature(Request request) {
-    int level = Math.max(Feature.MIN_LEVEL, cluster.catalog().featureLevel());
+    int level = cluster.catalog().featureLevel();
     if (level == Feature.LATEST_LEVEL) {
       return null;
     }

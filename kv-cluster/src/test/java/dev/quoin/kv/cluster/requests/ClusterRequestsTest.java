@@ -15,12 +15,12 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.Scan;
 import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -453,9 +453,12 @@ class ClusterRequestsTest {
 
   @Test
   void requestAboveTheFeatureLevelIsRefusedAfterCatchingUpWithTheCatalog() {
-    Request scan = new Request.Scan("default", Scan.all(), 1, true);
-    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, scan).code())
-        .isEqualTo(ErrorCode.UNSUPPORTED);
+    fixture.close();
+    fixture = new ClusterFixture(directory.resolve("older"), Feature.RAISED_LIMITS.level() - 1);
+    Request raise = new Request.RaiseLimits("default", 4096, 0);
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, raise))
+        .hasMessageContaining("need feature level")
+        .returns(ErrorCode.UNSUPPORTED, KvException::code);
     assertThat(fixture.cluster.catchUps).isOne();
   }
 }

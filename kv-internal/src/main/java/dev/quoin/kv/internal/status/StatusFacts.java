@@ -58,23 +58,6 @@ public record StatusFacts(Map<String, String> all) {
         registered);
   }
 
-  /** Returns the status of a cluster node that reports it only as facts, or null if it has none. */
-  public @Nullable MemberStatus member() {
-    String obstacles = all.get(Facts.STOP_OBSTACLES);
-    if (obstacles == null) {
-      return null;
-    }
-    Levels levels = levels();
-    return new MemberStatus(
-        epoch(),
-        levels.node(),
-        levels.cluster(),
-        levels.registered(),
-        obstacles.equals(Facts.SAFE) ? List.of() : List.of(obstacles.split("; ", -1)),
-        list(Facts.STOPPED_NODES),
-        list(Facts.UNREACHABLE_NODES));
-  }
-
   /** Adds the facts that repeat a status as text, apart from the epoch. */
   public static void write(MemberStatus status, Map<String, String> facts) {
     facts.put("feature_level", Integer.toString(status.featureLevel()));

@@ -2,8 +2,6 @@ package dev.quoin.kv.spi.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.Bytes;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -31,14 +29,9 @@ final class RequestTypeTest {
 
   @Test
   void requestRequiresTheFeaturesThatItUses() {
-    assertThat(features(new Request.Scan("a", Scan.all(), 1, false))).isEmpty();
-    assertThat(features(new Request.Scan("a", Scan.all(), 1, true)))
-        .containsExactly(Feature.SCANNED_EXPIRIES);
-    assertThat(features(new Request.Scan("a", Scan.all(), 1, true, true)))
-        .containsExactly(Feature.SCANNED_EXPIRIES, Feature.WATCHED_EXPIRIES);
-    assertThat(features(new Request.Watch("a", KeyRange.all(), Bytes.EMPTY, true, 0))).isEmpty();
-    assertThat(features(new Request.Watch("a", KeyRange.all(), Bytes.EMPTY, false, 0, true)))
-        .containsExactly(Feature.WATCHED_EXPIRIES);
+    assertThat(features(new Request.Scan("a", Scan.all(), 1, true))).isEmpty();
+    assertThat(features(new Request.RaiseLimits("a", 4096, 0)))
+        .containsExactly(Feature.RAISED_LIMITS);
   }
 
   private static Stream<Feature> features(Request request) {

@@ -46,12 +46,8 @@ final class CurrentFeatures {
 
   /** The level must not rise further, because that would rule out a rollback. */
   static void awaitMinimumLevel(KvClient kv) throws Exception {
-    awaitLevel(kv, Feature.MIN_LEVEL);
-  }
-
-  static void awaitLevel(KvClient kv, int expected) throws Exception {
-    Awaits.until("the cluster reaches its level", () -> level(kv) >= expected);
-    assertThat(level(kv)).isEqualTo(expected);
+    Awaits.until("the cluster reaches its level", () -> level(kv) >= Feature.MIN_LEVEL);
+    assertThat(level(kv)).isEqualTo(Feature.MIN_LEVEL);
   }
 
   static int level(KvClient kv) {

@@ -122,11 +122,8 @@ final class MixedClusterTest {
   }
 
   @Test
-  void limitsCanBeRaisedOnlyOnceTheUpgradeIsFinished() throws Exception {
-    for (int node = 0; node < NODES; node++) {
-      startOld(node);
-    }
-    awaitLogins();
+  void limitsCanBeRaisedOnceAClusterOfALowerLevelHasRaisedItself() throws Exception {
+    startWithAnUnfinishedUpgrade();
     try (KvClient kv = connect()) {
       await(kv, UpgradeStatus::canStop);
       Path output = directory.resolve("load.log");
@@ -134,16 +131,15 @@ final class MixedClusterTest {
           release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
       try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
         awaitFirstWrites(kv.keyspace("default"));
-        kv.createKeyspace("paths", Route.whole());
+        kv.admin().createKeyspace("paths", "default", RouteRule.whole());
+        assertThatThrownBy(() -> kv.raiseLimits("paths", 4096, 0))
+            .isInstanceOfSatisfying(
+                KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
         for (int node = 0; node < NODES; node++) {
           replaceNode(kv, load, node);
           useLongBounds(kv, node);
-          assertThatThrownBy(() -> kv.raiseLimits("paths", 4096, 0))
-              .isInstanceOfSatisfying(
-                  KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
         }
-        await(kv, UpgradeStatus::canFinish);
-        kv.admin().finishUpgrade();
+        CurrentFeatures.awaitMinimumLevel(kv);
         assertThat(kv.raiseLimits("paths", 4096, 0).keyBytes()).isEqualTo(4096);
 
         Path log = directory.resolve("client.log");
@@ -170,7 +166,7 @@ final class MixedClusterTest {
         .allMatch(it -> it.kind() == Verdict.Kind.EQUAL);
   }
 
-  /** The older nodes must receive no bound that they cannot decode. */
+  /** Nodes of both builds must agree on long bounds, below their feature level and at it. */
   private void useLongBounds(KvClient all, int node) {
     String certs = ClusterAddress.parse(endpoints()).certs();
     Bytes longest = utf8("x".repeat(480));
@@ -266,6 +262,29 @@ final class MixedClusterTest {
   @Test
   void noClientCallFailsDuringARollingUpgradeOfAClusterWhoseLastUpgradeWasNotFinished()
       throws Exception {
+    startWithAnUnfinishedUpgrade();
+    try (KvClient kv = connect()) {
+      Path output = directory.resolve("load.log");
+      Process oldLoad =
+          release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
+      try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
+        awaitFirstWrites(kv.keyspace("default"));
+        for (int node = 0; node < NODES; node++) {
+          replaceNode(kv, load, node);
+        }
+        CurrentFeatures.awaitMinimumLevel(kv);
+        replaceNode(kv, load, 0);
+        useOtherFeatures(kv);
+        end(oldLoad);
+        assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
+      } finally {
+        oldLoad.destroyForcibly();
+      }
+    }
+  }
+
+  /** Starts the latest release on an older cluster, which it leaves below its own level. */
+  private void startWithAnUnfinishedUpgrade() throws Exception {
     for (int node = 0; node < NODES; node++) {
       start(Release.SIXTH, node);
     }
@@ -281,23 +300,9 @@ final class MixedClusterTest {
     }
     awaitLogins();
     try (KvClient kv = connect()) {
-      await(kv, status -> status.canStop() && status.featureLevel() == Feature.MIN_LEVEL);
-      Path output = directory.resolve("load.log");
-      Process oldLoad =
-          release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
-      try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
-        awaitFirstWrites(kv.keyspace("default"));
-        for (int node = 0; node < NODES; node++) {
-          replaceNode(kv, load, node);
-        }
-        assertThat(await(kv, UpgradeStatus::canFinish).featureLevel()).isEqualTo(Feature.MIN_LEVEL);
-        replaceNode(kv, load, 0);
-        useOtherFeatures(kv);
-        end(oldLoad);
-        assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
-      } finally {
-        oldLoad.destroyForcibly();
-      }
+      UpgradeStatus status =
+          await(kv, now -> now.canStop() && now.featureLevel() > Release.SIXTH.featureLevel);
+      assertThat(status.featureLevel()).isLessThan(release.featureLevel);
     }
   }
 

@@ -45,7 +45,8 @@ public enum Release {
   ELEVENTH("03319ae3", 20),
   TWELFTH("22d3d335", 21),
   THIRTEENTH("85f17b771", 21),
-  FOURTEENTH("f442bc0ef", 23);
+  FOURTEENTH("f442bc0ef", 23),
+  FIFTEENTH("9efbc1284", 24);
 
   public static final Release LATEST = values()[values().length - 1];
 

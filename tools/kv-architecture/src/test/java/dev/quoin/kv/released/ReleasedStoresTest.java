@@ -19,7 +19,6 @@ import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.storage.TransformingEngine;
@@ -164,14 +163,31 @@ final class ReleasedStoresTest {
           checkExpiries(restored.keyspace(name), dump);
         }
         CurrentFeatures.use(kv);
-        CurrentFeatures.awaitLevel(kv, Math.max(release.featureLevel, Feature.MIN_LEVEL));
+        CurrentFeatures.awaitMinimumLevel(kv);
         if (release.compareTo(Release.FOURTEENTH) >= 0) {
           checkTupleRoute(kv.keyspace("devices"));
+        }
+        if (release.compareTo(Release.FIFTEENTH) >= 0) {
+          backups.at(backups.windows().get(0).last()).into(withLongKeys(restored), "pages");
+          checkLongKeys(kv.keyspace("pages"));
+          checkLongKeys(restored.keyspace("pages"));
         }
       }
     } finally {
       nodes.parallelStream().forEach(Node::close);
     }
+  }
+
+  private static Keyspace withLongKeys(Kv kv) {
+    var _ = kv.raiseLimits("pages", 4096, 0);
+    return kv.keyspace("pages");
+  }
+
+  private void checkLongKeys(Keyspace pages) throws Exception {
+    Map<Bytes, Bytes> expected = Release.dump(directory.resolve("cluster.pages.jsonl"));
+    assertThat(expected.keySet()).anyMatch(key -> key.length() > 4000);
+    assertThat(Release.contents(pages)).isEqualTo(expected);
+    pages.put(utf8("x".repeat(4096)), utf8("1"));
   }
 
   /** A get finds an entry only on the shard that the route chooses today. */

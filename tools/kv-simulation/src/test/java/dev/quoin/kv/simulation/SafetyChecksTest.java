@@ -18,7 +18,6 @@ import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +38,7 @@ class SafetyChecksTest {
   }
 
   private static List<String> obstacles(ClusterDriver cluster, String name) {
-    return Objects.requireNonNull(cluster.node(name).facts().member()).stopObstacles();
+    return cluster.node(name).stopObstacles();
   }
 
   private static void assertRefused(Runnable command, String cause) {

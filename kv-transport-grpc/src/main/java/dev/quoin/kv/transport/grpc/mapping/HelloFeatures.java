@@ -12,11 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class HelloFeatures {
   private HelloFeatures() {}
 
-  /**
-   * Returns whether a node has a release below {@link Feature#MIN_LEVEL}, which added this flag.
-   */
+  /** Returns whether a node is older than the previous release, which added this flag. */
   public static boolean isTooOld(HelloResponse hello) {
-    return !hello.getCounterChecks();
+    return !hello.getMemberStatus();
   }
 
   /** Sets the flags of all features, including those that every supported release has. */
@@ -32,7 +30,13 @@ public final class HelloFeatures {
         .setSnapshots(true)
         .setNearCaches(true)
         .setWriteAll(true)
-        .setCounterChecks(true);
+        .setCounterChecks(true)
+        .setScannedExpiries(true)
+        .setCountedBytes(true)
+        .setKeyspaceNumbers(true)
+        .setTupleRoutes(true)
+        .setWatchedExpiries(true)
+        .setMemberStatus(true);
     for (Feature feature : Feature.values()) {
       FieldDescriptor flag = flag(feature);
       if (flag != null) {

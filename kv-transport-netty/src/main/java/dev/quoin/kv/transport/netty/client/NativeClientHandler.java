@@ -126,7 +126,7 @@ final class NativeClientHandler extends FrameHandler {
     }
     int id = calls.nextId();
     long now = clock.nanos();
-    RequestContext context = node.readable(call.context());
+    RequestContext context = call.context();
     int flags = RequestCodec.flags(context);
     FrameWriter out = outbox().begin(Frame.REQUEST, flags, id);
     long credit = call.markSent(id);

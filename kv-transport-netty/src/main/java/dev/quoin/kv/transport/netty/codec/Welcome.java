@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import io.netty.buffer.ByteBuf;
 import java.util.stream.Stream;
 
@@ -38,7 +37,7 @@ public record Welcome(
     String why) {
 
   private static final int ALL =
-      Feature.MIN_BITS + Stream.of(Feature.values()).mapToInt(Feature::bit).sum();
+      Stream.of(Feature.values()).mapToInt(Feature::bit).reduce(Feature.MIN_BITS, (a, b) -> a | b);
 
   /** Returns a reply that accepts the connection with the current protocol version. */
   public static Welcome of(int maxFrameBytes, String clusterId) {
@@ -105,11 +104,6 @@ public record Welcome(
             in.text());
     in.skip();
     return welcome;
-  }
-
-  /** Returns a context without the fields that the node cannot read. */
-  public RequestContext readable(RequestContext context) {
-    return has(Feature.VALIDATED_READS) ? context : context.withValidated(false);
   }
 
   /** Returns whether the node lacks something that every supported release has. */

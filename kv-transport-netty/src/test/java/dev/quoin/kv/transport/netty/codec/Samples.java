@@ -15,7 +15,6 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -58,8 +57,8 @@ final class Samples {
     all.put("welcome-capacities", welcome(1023));
     all.put("welcome-snapshots-and-near-caches", welcome(4095));
     all.put("welcome-write-all", welcome(8191));
-    all.put("welcome-counter-checks", welcome(Feature.MIN_BITS));
-    all.put("welcome-validated-reads", welcome(Feature.MIN_BITS | Feature.VALIDATED_READS.bit()));
+    all.put("welcome-counter-checks", welcome(16383));
+    all.put("welcome-validated-reads", welcome(32767));
     all.put("welcome-scanned-expiries", welcome(65535));
     all.put("welcome-tuple-routes", welcome(524287));
     all.put("welcome-watched-expiries", welcome(1048575));

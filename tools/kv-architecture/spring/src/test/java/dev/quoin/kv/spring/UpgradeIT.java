@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("campaign")
 @Tag("compatibility")
 class UpgradeIT {
-  private static final String LATEST_RELEASE = "f442bc0ef";
+  private static final String LATEST_RELEASE = "9efbc1284";
   private static final Path SAMPLES = Path.of("src/test/resources/released");
   private static final List<String> KEYS = List.of("text", "list", "pass", "shelf");
 

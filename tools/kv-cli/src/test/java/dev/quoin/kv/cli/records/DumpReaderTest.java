@@ -22,7 +22,6 @@ import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.records.Table;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeSettings;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
@@ -90,7 +89,7 @@ class DumpReaderTest {
           new RemotePages(
               "default",
               request -> {
-                if (Feature.SCANNED_EXPIRIES.isNeededBy(request)) {
+                if (request instanceof Request.Scan scan && scan.withExpiries()) {
                   throw KvException.notApplied(ErrorCode.UNSUPPORTED, "finish the upgrade");
                 }
                 if (request instanceof Request.GetExpiry) {

@@ -135,10 +135,7 @@ final class ImpatientOperator {
   private boolean mayStop(SimulatedNode node) {
     return switch (signal) {
       case READINESS -> members.stream().allMatch(isReady);
-      case UPGRADE_CHECK ->
-          members.stream()
-              .map(each -> each.facts().member())
-              .allMatch(status -> status != null && status.stopObstacles().isEmpty());
+      case UPGRADE_CHECK -> members.stream().allMatch(each -> each.stopObstacles().isEmpty());
       case MAINTENANCE ->
           isAccepted(new Request.Administer(Action.BEGIN_MAINTENANCE, node.name, 0));
     };
