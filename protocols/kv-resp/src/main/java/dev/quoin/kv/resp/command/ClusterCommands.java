@@ -13,7 +13,6 @@ import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.resp.command.SlotMap.Member;
-import dev.quoin.kv.resp.command.SlotMap.Slots;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -63,19 +62,18 @@ final class ClusterCommands {
       return RespErrors.wrongArity("cluster|" + subcommand);
     }
     return switch (subcommand) {
-      case "slots" -> map((map, out) -> (Step.Reply) rest -> slots(new SlotMap(map), rest));
+      case "slots" -> map((map, out) -> (Step.Reply) rest -> slots(members(map, session), rest));
       case "shards" ->
-          replyWithFacts((map, facts, out) -> shards(new SlotMap(map), facts, session, out));
+          replyWithFacts((map, facts, out) -> shards(members(map, session), facts, session, out));
       case "nodes" -> replyWithFacts((map, facts, out) -> nodes(map, facts, session, out));
       case "myid" ->
           replyWithFacts((map, facts, out) ->
-              new SlotMap(map)
-                  .all().stream()
-                      .filter(member -> member.name().equals(facts.node()))
-                      .findFirst()
-                      .ifPresentOrElse(
-                          member -> RespWriter.bulk(out, member.id()),
-                          () -> RespWriter.nullBulk(out, session)));
+              members(map, session).all().stream()
+                  .filter(member -> member.name().equals(facts.node()))
+                  .findFirst()
+                  .ifPresentOrElse(
+                      member -> RespWriter.bulk(out, member.id()),
+                      () -> RespWriter.nullBulk(out, session)));
       case "info" -> replyWithFacts((map, facts, out) -> info(map, facts, session, out));
       case "keyslot" -> {
         int slot = KeySlot.of(arguments.bytes(2));
@@ -83,6 +81,10 @@ final class ClusterCommands {
       }
       default -> countKeys(arguments, session);
     };
+  }
+
+  private static SlotMap members(ShardMap map, RespSession session) {
+    return new SlotMap(map, session.connection.login().client());
   }
 
   /** Continues a command once the shard map is available. */
@@ -130,21 +132,19 @@ final class ClusterCommands {
    * again.
    */
   private static void slots(SlotMap members, ByteBuf out) {
-    RespWriter.array(out, members.leaders().size());
-    for (Member leader : members.leaders()) {
-      List<Member> followers = members.followers(leader);
-      RespWriter.array(out, 3 + followers.size());
-      ends(leader.slots(), out);
-      address(leader, out);
-      followers.forEach(follower -> address(follower, out));
+    Member master = members.master();
+    RespWriter.array(out, master == null ? 0 : 1);
+    if (master != null) {
+      RespWriter.array(out, 2 + members.all().size());
+      allSlots(out);
+      address(master, out);
+      members.replicas().forEach(replica -> address(replica, out));
     }
   }
 
-  private static void ends(@Nullable Slots slots, ByteBuf out) {
-    if (slots != null) {
-      RespWriter.integer(out, slots.first());
-      RespWriter.integer(out, slots.last());
-    }
+  private static void allSlots(ByteBuf out) {
+    RespWriter.integer(out, 0);
+    RespWriter.integer(out, SlotMap.SLOTS - 1);
   }
 
   private static void address(Member member, ByteBuf out) {
@@ -156,17 +156,17 @@ final class ClusterCommands {
   }
 
   private static void shards(SlotMap members, StatusFacts facts, RespSession session, ByteBuf out) {
-    RespWriter.array(out, members.leaders().size());
-    for (Member leader : members.leaders()) {
-      List<Member> followers = members.followers(leader);
+    Member master = members.master();
+    RespWriter.array(out, master == null ? 0 : 1);
+    if (master != null) {
       RespWriter.map(out, session, 2);
       RespWriter.bulk(out, "slots");
       RespWriter.array(out, 2);
-      ends(leader.slots(), out);
+      allSlots(out);
       RespWriter.bulk(out, "nodes");
-      RespWriter.array(out, 1 + followers.size());
-      shardNode(leader, "master", facts, session, out);
-      followers.forEach(follower -> shardNode(follower, "replica", facts, session, out));
+      RespWriter.array(out, members.all().size());
+      shardNode(master, "master", facts, session, out);
+      members.replicas().forEach(replica -> shardNode(replica, "replica", facts, session, out));
     }
   }
 
@@ -183,10 +183,10 @@ final class ClusterCommands {
   }
 
   private static void nodes(ShardMap map, StatusFacts facts, RespSession session, ByteBuf out) {
-    SlotMap members = new SlotMap(map);
+    SlotMap members = members(map, session);
     StringBuilder text = new StringBuilder();
     for (Member member : members.all()) {
-      Member followed = members.primaryOf(member);
+      Member followed = member.equals(members.master()) ? null : members.master();
       boolean isUnreachable = facts.isUnreachable(member.name());
       if (isUnreachable && followed != null) {
         // Lettuce keeps the commands for a node until that leaves this list, whatever its flags.
@@ -197,16 +197,15 @@ final class ClusterCommands {
       text.append(member.name().equals(facts.node()) ? "myself," : "");
       text.append(followed == null ? "master" : "slave");
       if (isUnreachable) {
-        // A node keeps its slots until others lead its shards. Until then, this node may be the one
-        // that is cut off.
+        // The master keeps the slots until others lead its shards. Until then, this node may be the
+        // one that is cut off.
         text.append(",fail?");
       }
       text.append(' ').append(followed == null ? "-" : followed.id());
       text.append(" 0 0 ").append(map.epoch());
       text.append(isUnreachable ? " disconnected" : " connected");
-      Slots slots = member.slots();
-      if (slots != null) {
-        text.append(' ').append(slots.first()).append('-').append(slots.last());
+      if (followed == null) {
+        text.append(" 0-").append(SlotMap.SLOTS - 1);
       }
       text.append('\n');
     }
@@ -214,7 +213,7 @@ final class ClusterCommands {
   }
 
   private static void info(ShardMap map, StatusFacts facts, RespSession session, ByteBuf out) {
-    SlotMap members = new SlotMap(map);
+    SlotMap members = members(map, session);
     int failed = failedSlots(map, facts, session.keyspace());
     String text =
         """
@@ -232,7 +231,7 @@ final class ClusterCommands {
             .formatted(
                 SlotMap.SLOTS,
                 members.all().size(),
-                members.leaders().size(),
+                members.master() == null ? 0 : 1,
                 map.epoch(),
                 failed == 0 ? "ok" : "fail",
                 SlotMap.SLOTS - failed,

@@ -1,23 +1,30 @@
 package dev.quoin.kv.resp.command;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the cluster to Redis Cluster clients, which route each hash slot to one node. In Quoin
- * any node can execute any command, and shards use a different hash, so slots serve only to spread
- * the load. Each node gets slots in proportion to the number of shards it leads. A node that leads
- * no shard is shown as a replica of one that does.
+ * Presents the cluster to one Redis Cluster client: a single master has all hash slots, and the
+ * other nodes are its replicas. Every node answers DBSIZE, KEYS and SCAN for the whole cluster, and
+ * clients add up the answers of all masters, so a second master would count each key twice.
+ *
+ * <p>The master is one of the nodes that lead a shard, because a node that stops or is cut off soon
+ * leads none. Rendezvous hashing of the client's address chooses among them. All nodes therefore
+ * give a client the same answer, different hosts use different nodes, and a node that gains or
+ * loses its shards moves only its own clients.
  */
 final class SlotMap {
   static final int SLOTS = 16_384;
@@ -30,62 +37,38 @@ final class SlotMap {
    *
    * @param id the Redis node ID: 40 hexadecimal digits
    * @param port the client port
-   * @param slots the node's slots, or null if it is shown as a replica
    */
-  record Member(String name, String id, String host, int port, @Nullable Slots slots) {}
-
-  /** An inclusive range of slots. */
-  record Slots(int first, int last) {}
+  record Member(String name, String id, String host, int port) {}
 
   private final List<Member> all = new ArrayList<>();
-  private final List<Member> leaders = new ArrayList<>();
-  private final Map<Member, Member> followed = new HashMap<>();
+  private final @Nullable Member master;
 
-  SlotMap(ShardMap map) {
-    Map<String, Endpoint> nodes = new TreeMap<>();
-    map.nodes()
-        .values()
-        .forEach(node -> {
-          Endpoint endpoint = node.endpoints().get(WIRE);
-          if (endpoint != null) {
-            nodes.put(node.name(), endpoint);
-          }
-        });
-    Map<String, Integer> led = new HashMap<>();
+  /** Creates the view of the client at the IP address {@code client}. */
+  SlotMap(ShardMap map, String client) {
+    for (ShardMap.Node node : new TreeMap<>(map.nodes()).values()) {
+      Endpoint endpoint = node.endpoints().get(WIRE);
+      if (endpoint != null) {
+        all.add(member(map.clusterId(), node.name(), endpoint));
+      }
+    }
+    Set<@Nullable String> leaders = new HashSet<>();
     for (ShardMap.Pool pool : map.pools().values()) {
-      pool.shards().forEach(shard -> led.merge(String.valueOf(shard.leader()), 1, Integer::sum));
+      pool.shards().forEach(shard -> leaders.add(shard.leader()));
     }
-    int total = nodes.keySet().stream().mapToInt(name -> led.getOrDefault(name, 0)).sum();
-    int before = 0;
-    int first = 0;
-    for (Map.Entry<String, Endpoint> node : nodes.entrySet()) {
-      // If no shard has a leader, as during elections, divide the slots evenly.
-      before += total == 0 ? 1 : led.getOrDefault(node.getKey(), 0);
-      int next = (int) ((long) SLOTS * before / (total == 0 ? nodes.size() : total));
-      Member member =
-          member(
-              map.clusterId(),
-              node.getKey(),
-              node.getValue(),
-              next > first ? new Slots(first, next - 1) : null);
-      all.add(member);
-      if (next > first) {
-        leaders.add(member);
-      }
-      first = next;
-    }
-    for (Member member : all) {
-      if (member.slots() == null) {
-        followed.put(member, leaders.get(followed.size() % leaders.size()));
-      }
-    }
+    // If no shard has a leader, as during elections, the hash alone decides.
+    this.master =
+        all.stream()
+            .max(
+                Comparator.comparing((Member member) -> leaders.contains(member.name()))
+                    .thenComparingLong(
+                        member -> KeyHash.of(Bytes.utf8(client + "/" + member.name()))))
+            .orElse(null);
   }
 
-  private static Member member(
-      String cluster, String name, Endpoint endpoint, @Nullable Slots slots) {
+  private static Member member(String cluster, String name, Endpoint endpoint) {
     // Redis reports IP addresses. Some clients try only the first address of a host name.
     String host = endpoint.host().equals("localhost") ? "127.0.0.1" : endpoint.host();
-    return new Member(name, id(cluster + "/" + name), host, endpoint.port(), slots);
+    return new Member(name, id(cluster + "/" + name), host, endpoint.port());
   }
 
   private static String id(String name) {
@@ -103,18 +86,13 @@ final class SlotMap {
     return all;
   }
 
-  /** Returns the nodes that have slots. */
-  List<Member> leaders() {
-    return leaders;
+  /** Returns the node that has all slots, or null if no node has advertised its port yet. */
+  @Nullable Member master() {
+    return master;
   }
 
-  /** Returns the node that {@code member} is shown as a replica of, or null if it has slots. */
-  @Nullable Member primaryOf(Member member) {
-    return followed.get(member);
-  }
-
-  /** Returns the nodes that are shown as replicas of {@code leader}. */
-  List<Member> followers(Member leader) {
-    return all.stream().filter(member -> leader.equals(followed.get(member))).toList();
+  /** Returns the other nodes, sorted by name. */
+  List<Member> replicas() {
+    return all.stream().filter(member -> !member.equals(master)).toList();
   }
 }

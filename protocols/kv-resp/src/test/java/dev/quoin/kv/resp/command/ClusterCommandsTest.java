@@ -14,9 +14,11 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,32 +68,54 @@ final class ClusterCommandsTest {
     }
   }
 
-  private static List<String> slots(ShardMap map) {
-    return new SlotMap(map)
-        .leaders().stream()
-            .map(leader ->
-                leader.port() + " " + leader.slots().first() + "-" + leader.slots().last())
-            .toList();
+  /** Returns the master that each of 300 hosts is shown. */
+  private static List<String> masters(ShardMap map) {
+    return IntStream.range(0, 300)
+        .mapToObj(i -> new SlotMap(map, "10.0.%s.%s".formatted(i / 100, i % 100)).master().name())
+        .toList();
   }
 
   @Test
-  void hashSlotsAreDividedAmongShardLeaders() {
-    assertThat(slots(map("n1", "n2", "n3")))
-        .containsExactly("7400 0-5460", "7410 5461-10921", "7420 10922-16383");
-    assertThat(slots(map("n3", "n1", "n3", "n3")))
-        .containsExactly("7400 0-4095", "7420 4096-16383");
-    assertThat(slots(map("n2"))).containsExactly("7410 0-16383");
-    assertThat(slots(map(null, "n2"))).containsExactly("7410 0-16383");
-    assertThat(slots(map((String) null))).as("all nodes, if there is no leader").hasSize(3);
+  void hostsAreSpreadOverTheNodesThatLeadAShard() {
+    List<String> masters = masters(map("n1", "n2", "n3"));
+
+    assertThat(List.of("n1", "n2", "n3"))
+        .allSatisfy(node -> assertThat(Collections.frequency(masters, node)).isBetween(70, 130));
+    assertThat(masters(map("n3", "n1", "n3", "n3"))).containsOnly("n1", "n3");
+    assertThat(masters(map(null, "n2"))).containsOnly("n2");
+    assertThat(masters(map((String) null))).as("if there is no leader").isEqualTo(masters);
   }
 
   @Test
-  void redisClusterCommandsReportANodeThatLeadsNoShardAsAReplica() {
-    SlotMap members = new SlotMap(map("n1"));
-    String id = members.leaders().get(0).id();
-    assertThat(members.followers(members.leaders().get(0)))
-        .extracting(SlotMap.Member::name)
-        .containsExactly("n2", "n3");
+  void nodeThatLosesItsShardsMovesOnlyItsOwnClients() {
+    List<String> before = masters(map("n1", "n2", "n3"));
+    List<String> after = masters(map("n1", "n2", "n2"));
+
+    assertThat(IntStream.range(0, before.size()).filter(i -> !before.get(i).equals(after.get(i))))
+        .isNotEmpty()
+        .allMatch(i -> before.get(i).equals("n3"));
+  }
+
+  @Test
+  void everyNodeShowsAClientTheSameSingleMaster() {
+    ShardMap map = map("n1", "n2", "n3");
+    String slots = ask(map, "CLUSTER SLOTS");
+
+    assertThat(slots).startsWith("*1|*5|:0|:16383|");
+    assertThat(ask(map, "CLUSTER NODES")).containsOnlyOnce("master").containsOnlyOnce(" 0-16383\n");
+    assertThat(ask(map, "CLUSTER SHARDS"))
+        .startsWith("*1|*4|$5|slots|*2|:0|:16383|")
+        .containsOnlyOnce("|master|");
+    assertThat(ask(map, "CLUSTER INFO")).contains("|cluster_known_nodes:3|cluster_size:1|");
+    facts.put("node", "n3");
+    assertThat(ask(map, "CLUSTER SLOTS")).isEqualTo(slots);
+  }
+
+  @Test
+  void redisClusterCommandsReportTheOtherNodesAsReplicas() {
+    SlotMap members = new SlotMap(map("n1"), "");
+    String id = members.master().id();
+    assertThat(members.replicas()).extracting(SlotMap.Member::name).containsExactly("n2", "n3");
     assertThat(ask(map("n1"), "CLUSTER NODES").replaceAll("^[^|]*\\|", ""))
         .contains(id + " 127.0.0.1:7400@17400 master - 0 0 7 connected 0-16383\n")
         .contains(" 127.0.0.1:7410@17410 myself,slave " + id + " 0 0 7 connected\n");
@@ -99,7 +123,15 @@ final class ClusterCommandsTest {
         .startsWith("*1|*5|:0|:16383|*4|$9|127.0.0.1|:7400|$40|" + id + "|*0|*4|");
     assertThat(ask(map("n1"), "CLUSTER SHARDS")).contains("|$6|master|").contains("|$7|replica|");
     assertThat(ask(map("n1"), "CLUSTER MYID"))
-        .isEqualTo("$40|" + members.followers(members.leaders().get(0)).get(0).id() + "|");
+        .isEqualTo("$40|" + members.replicas().get(0).id() + "|");
+  }
+
+  @Test
+  void clusterWhoseNodesHaveNoPortsYetAssignsNoSlots() {
+    ShardMap map =
+        new ShardMap("c", 7, Map.of("n2", new ShardMap.Node("n2", Map.of())), Map.of(), Map.of());
+
+    assertThat(ask(map, "CLUSTER SLOTS", "CLUSTER SHARDS")).isEqualTo("*0|*0|");
   }
 
   @ParameterizedTest
@@ -169,13 +201,13 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void nodeWithoutAMajorityReportsFailureAndDoesNotClaimAllSlots() {
+  void nodeWithoutAMajorityReportsFailureAndKeepsAnUnreachableMaster() {
     facts.put(Facts.UNREACHABLE_NODES, "n1,n3");
 
     assertThat(ask(map("n2"), "CLUSTER INFO"))
         .contains("state:fail|", "slots_ok:0|", "slots_fail:16384|");
-    assertThat(ask(map(null, null), "CLUSTER NODES"))
-        .contains("@17400 master,fail? - 0 0 7 disconnected 0-5460\n");
+    assertThat(ask(map("n1", null), "CLUSTER NODES"))
+        .contains("@17400 master,fail? - 0 0 7 disconnected 0-16383\n");
   }
 
   @Test

@@ -3,9 +3,12 @@ package dev.quoin.kv.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.NodeProcess;
+import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScanArgs;
+import io.lettuce.core.ScanIterator;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
@@ -13,16 +16,22 @@ import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
+import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
+import io.lettuce.core.cluster.models.partitions.Partitions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
@@ -33,8 +42,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.params.SetParams;
@@ -81,13 +93,13 @@ final class RedisClientsTest {
     }
     // The nodes start in parallel, because a founder listens only after it has reached the others.
     starting.forEach(CompletableFuture::join);
-    awaitFirstNode();
+    awaitNode(0);
   }
 
-  /** Waits until the node that all clients connect to first accepts writes. */
-  private static void awaitFirstNode() {
+  /** Waits until a node accepts writes. */
+  private static void awaitNode(int index) {
     try (redis.clients.jedis.RedisClient client =
-        redis.clients.jedis.RedisClient.create("localhost", PORT)) {
+        redis.clients.jedis.RedisClient.create("localhost", PORT + index)) {
       incrementManyKeys(i -> client.incr("founded" + i));
     }
   }
@@ -145,20 +157,71 @@ final class RedisClientsTest {
     }
   }
 
+  @Test
+  @Order(1)
+  void clusterClientCountsEachKeyOnce() {
+    RedisClusterClient client = RedisClusterClient.create(RedisURI.create("localhost", PORT));
+    try (StatefulRedisClusterConnection<String, String> connection = client.connect();
+        Jedis plain = new Jedis("localhost", PORT)) {
+      var commands = connection.sync();
+      for (int i = 0; i < 100; i++) {
+        commands.set("counted" + i, "1");
+      }
+
+      assertThat(commands.keys("counted*")).hasSize(100);
+      assertThat(ScanIterator.scan(commands, ScanArgs.Builder.matches("counted*")).stream())
+          .hasSize(100);
+      assertThat(commands.dbsize()).isEqualTo(plain.dbSize());
+    } finally {
+      client.shutdown(Duration.ZERO, Duration.ofSeconds(5));
+    }
+  }
+
+  /** Linux lets a client use any address of 127.0.0.0/8. */
+  @Test
+  @Order(1)
+  @EnabledOnOs(OS.LINUX)
+  void nodesAgreeOnTheMasterOfAHostAndSpreadDifferentHosts() throws Exception {
+    Awaits.until(
+        "several masters, on which all nodes agree",
+        () -> {
+          Set<Integer> masters = new HashSet<>();
+          for (int host = 1; host <= 20; host++) {
+            String address = "127.0.0." + host;
+            int master = master(0, address);
+            if (master != master(1, address) || master != master(2, address)) {
+              return false;
+            }
+            masters.add(master);
+          }
+          return masters.size() > 1;
+        });
+  }
+
   /** Slow, because the other nodes must wait for an election timeout. */
   @Test
   @Order(2)
   @Tag("campaign")
   void redisClusterClientsFailOverWhenANodeIsKilled() throws Exception {
-    assertClientsFailOver(PROCESSES[0]::kill);
-    serve(0);
-    awaitFirstNode();
+    int master = master(0, "127.0.0.1");
+    assertClientsFailOver(PROCESSES[master]::kill);
+    serve(master);
+    awaitNode(master);
   }
 
   @Test
   @Order(3)
   void redisClusterClientsFailOverWhenANodeShutsDown() throws Exception {
-    assertClientsFailOver(PROCESSES[0]::stop);
+    assertClientsFailOver(PROCESSES[master(0, "127.0.0.1")]::stop);
+  }
+
+  /** Returns the index of the master that a node shows to the cluster clients at an address. */
+  private static int master(int node, String client) throws IOException {
+    try (Socket socket = new Socket("127.0.0.1", PORT + node, InetAddress.getByName(client), 0);
+        Jedis plain = new Jedis(() -> socket)) {
+      Partitions nodes = ClusterPartitionParser.parse(plain.clusterNodes());
+      return nodes.getMasterBySlot(0).getUri().getPort() - PORT;
+    }
   }
 
   private static void assertClientsFailOver(Callable<Integer> stopNode) throws Exception {
