@@ -13,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,6 +33,21 @@ final class DirectoryTarget implements BackupTarget {
     this.root = root;
   }
 
+  /** Returns the directory's absolute path. */
+  String location() {
+    return root.toAbsolutePath().normalize().toString();
+  }
+
+  /** Returns whether the directory is known to have held backups, or the claim for them. */
+  boolean wasUsed() {
+    return !seen.isEmpty();
+  }
+
+  /** Records that an earlier process has used the directory. */
+  void markUsed() {
+    seen.addAll(List.of(OwnerClaim.FOLDER, Repository.BACKUPS));
+  }
+
   /**
    * Fails if the backup folders have vanished. An unmounted volume looks like an empty directory,
    * and files written there would be hidden when it is mounted again.
@@ -40,7 +56,7 @@ final class DirectoryTarget implements BackupTarget {
     if (!seen.isEmpty() && seen.stream().map(root::resolve).noneMatch(files::exists)) {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR,
-          "the backups in %s have disappeared; mount their volume, or create a backup there manually to start over"
+          "the backups in %1$s have disappeared; mount their volume, or start over by taking a backup there manually, as with 'kv backup create --to %1$s'"
               .formatted(root));
     }
   }

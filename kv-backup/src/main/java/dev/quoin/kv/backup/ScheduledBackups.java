@@ -6,6 +6,7 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.BackupEvent;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.LastLocation;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * next due time is derived from the backups in the target, so a missed backup starts immediately.
  * Failures are reported as warnings of the {@link Backups}, appear in {@link #status}, and are
  * retried indefinitely. While another copy of the store writes to the location, this one is
- * refused. Thread-safe.
+ * refused. A directory that has lost its backups, as when its volume is not mounted, is reported as
+ * a failure until they return or {@link Backup} writes a new one there. Thread-safe.
  */
 public final class ScheduledBackups implements AutoCloseable {
   /** The target is listed once per so many archive intervals, to detect lost files. */
@@ -37,6 +39,7 @@ public final class ScheduledBackups implements AutoCloseable {
   private static final String BACKUP = "the backup";
   private static final String CLAIMING = "claiming the location";
   private static final String WATCHING = "checking the backups";
+  private static final String RECORDING = "recording the location";
   private static final String TRIAL = "the trial restore";
 
   /**
@@ -86,6 +89,7 @@ public final class ScheduledBackups implements AutoCloseable {
   private final RepeatedTasks tasks;
   private final Ownership ownership;
   private final OwnerWatch watch;
+  private final UsedDirectory directory;
   private final Duration renewal;
   private final Duration refreshInterval;
 
@@ -104,7 +108,11 @@ public final class ScheduledBackups implements AutoCloseable {
   private Instant lastBackup = Instant.EPOCH;
 
   private ScheduledBackups(
-      Export source, Backups backups, BackupSchedule schedule, BooleanSupplier isOnDuty) {
+      Export source,
+      LastLocation last,
+      Backups backups,
+      BackupSchedule schedule,
+      BooleanSupplier isOnDuty) {
     this.source = source;
     this.backups = backups;
     this.repository = backups.repository();
@@ -120,6 +128,7 @@ public final class ScheduledBackups implements AutoCloseable {
     this.tasks = new RepeatedTasks(repository);
     this.ownership = new Ownership(source, repository, renewal);
     this.watch = new OwnerWatch(source, repository, OwnerClaim.timeout(renewal).plus(pace));
+    this.directory = new UsedDirectory(repository.target, last);
     this.archiver =
         interval == null ? null : new Archiver(source, repository, interval, ownership::check);
     this.lastTrial = Instant.ofEpochMilli(repository.platform.clock().wallMillis());
@@ -130,7 +139,8 @@ public final class ScheduledBackups implements AutoCloseable {
    * so also closes {@code backups}.
    */
   public static ScheduledBackups start(EmbeddedKv kv, Backups backups, BackupSchedule schedule) {
-    return start(StoreExport.live(kv), backups, schedule, () -> true, null);
+    StoreExport source = StoreExport.live(kv);
+    return start(source, source.lastLocation(), backups, schedule, () -> true, null);
   }
 
   /**
@@ -143,11 +153,12 @@ public final class ScheduledBackups implements AutoCloseable {
   @Internal
   public static ScheduledBackups start(
       Export source,
+      LastLocation last,
       Backups backups,
       BackupSchedule schedule,
       BooleanSupplier isOnDuty,
       @Nullable Trial trial) {
-    ScheduledBackups started = new ScheduledBackups(source, backups, schedule, isOnDuty);
+    ScheduledBackups started = new ScheduledBackups(source, last, backups, schedule, isOnDuty);
     started.tasks.repeat(ARCHIVING, started::archive);
     started.tasks.repeat(
         BACKUP,
@@ -160,6 +171,7 @@ public final class ScheduledBackups implements AutoCloseable {
         "coordinating backups",
         isLast -> {
           if (!isLast) {
+            started.directory.recall();
             started.claimOrWatch(trial != null);
           }
         });
@@ -190,9 +202,10 @@ public final class ScheduledBackups implements AutoCloseable {
       watch.update(last);
       tasks.attempt(WATCHING, () -> ownership.release(last));
     } else {
-      tasks.failures.keySet().retainAll(Set.of(WATCHING));
+      tasks.failures.keySet().retainAll(Set.of(WATCHING, RECORDING));
       tasks.attempt(WATCHING, watch::look);
     }
+    tasks.attempt(RECORDING, directory::save);
     renewalNanos =
         began
             + (stepsDown || (onDuty && ownership.isWaiting()) ? OwnerClaim.MIN_RENEWAL : renewal)

@@ -178,6 +178,7 @@ final class ArchiveTest extends BackupFixture {
     try (ScheduledBackups scheduled =
         ScheduledBackups.start(
             StoreExport.live(kv),
+            StoreExport.live(kv).lastLocation(),
             backups(),
             BackupSchedule.every(Duration.ofDays(1)),
             () -> true,

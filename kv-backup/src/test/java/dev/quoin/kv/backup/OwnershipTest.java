@@ -222,6 +222,7 @@ final class OwnershipTest extends BackupFixture {
     try (ScheduledBackups first =
         ScheduledBackups.start(
             StoreExport.live(kv),
+            StoreExport.live(kv).lastLocation(),
             backups(),
             DAILY,
             () -> true,
@@ -231,6 +232,7 @@ final class OwnershipTest extends BackupFixture {
     try (ScheduledBackups next =
         ScheduledBackups.start(
             StoreExport.live(kv),
+            StoreExport.live(kv).lastLocation(),
             backups(),
             DAILY,
             () -> true,

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.export.EngineImport;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
+import dev.quoin.kv.core.export.LastLocation;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Witness;
 import dev.quoin.kv.core.meta.KeyspaceRecords;
@@ -174,6 +175,11 @@ public final class StoreExport implements Export, AutoCloseable {
     store.checkOpen();
     Bytes record = store.engine.get(store.engine.table(MetaRecord.TABLE), COPY);
     return record == null ? identity() : Bytes.copyOf(MetaRecord.open(COPY, record)).toUtf8();
+  }
+
+  /** Returns the store's note of its backup directory. A read-only store cannot update it. */
+  public LastLocation lastLocation() {
+    return new LocationRecord(store);
   }
 
   private String timeline() {
