@@ -41,10 +41,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node's built-in Prometheus registry. Requests are timed only once the metrics have been read,
- * so an unmonitored node does not pay for them.
- */
+/** A node's built-in Prometheus registry. */
 final class PrometheusTelemetry implements Telemetry, DispatchListener {
   /** The meters that {@link RequestHistograms} replaces: a timer can cost more than a request. */
   private static final Set<String> TIMED = Set.of("quoin.server.requests", "quoin.server.queue");
@@ -57,7 +54,6 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   private final @Nullable ClusterMetrics replication;
   private final Closers closers = new Closers();
   private final List<Runnable> beforeScrape = new CopyOnWriteArrayList<>();
-  private volatile boolean isEnabled;
 
   PrometheusTelemetry(NodeConfig config, OpenEngines engines) {
     this.engines = engines;
@@ -179,33 +175,23 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
 
   @Override
   public String text() {
-    isEnabled = true;
     beforeScrape.forEach(Runnable::run);
     return registry.scrape();
   }
 
   @Override
-  public void begin() {
-    isEnabled = true;
-  }
-
-  @Override
-  public @Nullable RequestTotals totals() {
-    return isEnabled ? histograms.totals(requests) : null;
+  public RequestTotals totals() {
+    return histograms.totals(requests);
   }
 
   @Override
   public void endedTogether(int reads, int writes) {
-    if (isEnabled) {
-      requests.endedTogether(reads, writes);
-    }
+    requests.endedTogether(reads, writes);
   }
 
   @Override
   public void ended(RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {
-    if (isEnabled) {
-      histograms.ended(kind, failure, queuedNanos, nanos);
-    }
+    histograms.ended(kind, failure, queuedNanos, nanos);
   }
 
   @Override

@@ -30,9 +30,6 @@ interface Telemetry extends RequestCounts, AutoCloseable {
         }
 
         @Override
-        public void begin() {}
-
-        @Override
         public @Nullable RequestTotals totals() {
           return null;
         }

@@ -74,7 +74,6 @@ public final class Overviews implements AutoCloseable {
   }
 
   private NodeReport report() {
-    self.counts().begin();
     Cluster cluster = self.cluster();
     List<ReplicaStatus> replicas = cluster == null ? List.of() : cluster.replicas();
     return new NodeReport(self.facts().get(), replicas, traffic.steps(), self.slowest().get());

@@ -5,10 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node's request counters. Thread-safe. */
 public interface RequestCounts {
-  /** Enables counting, which is off at first so that an unmonitored node does not pay for it. */
-  void begin();
-
-  /** Returns the totals so far, or null if counting is not enabled. */
+  /** Returns the totals so far, or null if the node records no metrics. */
   @Nullable RequestTotals totals();
 
   /** Returns the upper bounds of the latency buckets in {@link RequestTotals}. */

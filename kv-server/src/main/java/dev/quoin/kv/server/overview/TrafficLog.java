@@ -45,7 +45,7 @@ final class TrafficLog implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  /** Creates an empty log. {@code counters} returns null while counting is disabled. */
+  /** Creates an empty log. {@code counters} returns null if the node records no metrics. */
   TrafficLog(Platform platform, Supplier<@Nullable RequestTotals> counters) {
     this.platform = platform;
     this.counters = counters;
