@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -140,7 +141,12 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
       String endpoints =
           cluster.stream().map(node -> "localhost:" + node.port()).collect(Collectors.joining(","));
       int first = cluster.get(0).port();
-      announceWhenReady(endpoints, security, first, first + DevNode.HTTP_OFFSET);
+      // The user may have enabled logins in the nodes' files, and then this command may have no
+      // credentials with which to ask for the cluster's status.
+      BooleanSupplier isReadyWithoutLogin =
+          () -> !secure && cluster.stream().allMatch(DevNode::isReadyForLogins);
+      announceWhenReady(
+          endpoints, security, first, first + DevNode.HTTP_OFFSET, isReadyWithoutLogin);
       if (!inProcess) {
         return runInChildProcesses(cluster);
       }
@@ -212,7 +218,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
     Endpoint main = Objects.requireNonNull(at.get("main"));
     int http = Objects.requireNonNull(at.get("web")).port();
     if (security.isEnabled()) {
-      announceWhenReady(main.toString(), security, main.port(), http);
+      announceWhenReady(main.toString(), security, main.port(), http, () -> false);
     } else {
       ready(main.toString(), "http", http);
     }
@@ -220,8 +226,15 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
 
   /**
    * Starts a thread that prints the ready line once all nodes are up and all shards have leaders.
+   *
+   * @param isReadyWithoutLogin decides instead while the nodes reject this command's client
    */
-  private void announceWhenReady(String endpoints, DevSecurity security, int main, int http) {
+  private void announceWhenReady(
+      String endpoints,
+      DevSecurity security,
+      int main,
+      int http,
+      BooleanSupplier isReadyWithoutLogin) {
     String[] hosts = endpoints.split(",", -1);
     Thread watcher =
         new Thread(
@@ -231,7 +244,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
               Level usual = clientLog.getLevel();
               clientLog.setLevel(Level.SEVERE);
               try (KvClient client = security.client().endpoints(hosts).build()) {
-                while (!isReady(client.admin())) {
+                while (!isReady(client.admin(), isReadyWithoutLogin)) {
                   TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 }
                 for (int i = 0;
@@ -261,14 +274,16 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
     watcher.start();
   }
 
-  private static boolean isReady(ClusterAdmin admin) {
+  private static boolean isReady(ClusterAdmin admin, BooleanSupplier isReadyWithoutLogin) {
     try {
       return ClusterStatus.of(admin.map(), admin.replicas()).isReady();
     } catch (KvException e) {
       if (e.isUnsupportedOperation()) {
         // A standalone node has no shard map.
         return true;
-      } else if (!e.code().isRetryable() && e.code() != ErrorCode.UNAUTHENTICATED) {
+      } else if (e.code() == ErrorCode.UNAUTHENTICATED) {
+        return isReadyWithoutLogin.getAsBoolean();
+      } else if (!e.code().isRetryable()) {
         throw e;
       }
       // The nodes are still starting.

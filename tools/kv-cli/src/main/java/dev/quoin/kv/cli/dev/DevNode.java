@@ -4,13 +4,19 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.cli.security.KeyFiles;
+import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
+import dev.quoin.kv.server.config.SecurityConfig;
+import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,6 +46,8 @@ record DevNode(String name, Path config, int port) {
   static final int HTTP_OFFSET = 3;
 
   private static final int MAX_PORT = 65_535;
+
+  private static final int READINESS_TIMEOUT_MILLIS = 2_000;
 
   private static final String BACKUP_MARK = "# kv dev --backup";
 
@@ -204,6 +212,53 @@ record DevNode(String name, Path config, int port) {
       // The node reports the unknown host when it starts.
       return true;
     } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns whether a node without TLS, in whose file the user has enabled logins, can serve them.
+   */
+  boolean isReadyForLogins() {
+    return passesReadinessCheck() && !isCreatingAdministrator();
+  }
+
+  /**
+   * At its first start, a node is ready a moment before it has stored the configured administrator.
+   */
+  private boolean isCreatingAdministrator() {
+    SecurityConfig security = NodeSettings.read(config, System.getenv()).config().security();
+    if (security.password().isEmpty()) {
+      return false;
+    }
+    var credentials = new Credentials(security.administrator(), security.password());
+    try (KvClient client =
+        DevSecurity.NONE
+            .client()
+            .credentials(() -> credentials)
+            .endpoints("localhost:" + port)
+            .build()) {
+      client.ping();
+      return false;
+    } catch (KvException e) {
+      // A rejection means that the account exists, and has another password by now.
+      return e.code().isRetryable();
+    }
+  }
+
+  private boolean passesReadinessCheck() {
+    URI check = URI.create("http://localhost:%s/readyz".formatted(port + HTTP_OFFSET));
+    try {
+      var connection = (HttpURLConnection) check.toURL().openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(READINESS_TIMEOUT_MILLIS);
+      connection.setReadTimeout(READINESS_TIMEOUT_MILLIS);
+      try {
+        return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+      } finally {
+        connection.disconnect();
+      }
+    } catch (IOException e) {
+      // The node does not listen yet.
       return false;
     }
   }

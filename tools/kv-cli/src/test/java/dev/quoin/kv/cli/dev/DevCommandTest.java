@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,41 @@ class DevCommandTest {
       assertThat(dev.waitFor()).isEqualTo(128 + 15);
     } finally {
       dev.destroyForcibly();
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void devClusterBecomesReadyWithLoginsEnabledInItsFiles() throws Exception {
+    int port = FreePorts.next(24);
+    Path password = Files.writeString(directory.resolve("password"), "a-long-test-password");
+    for (DevNode node : DevNode.writeConfigs(directory, 3, "mmap", port, DevSecurity.NONE)) {
+      Files.writeString(
+          node.config(),
+          """
+          quoin.security { enabled = true, administrator.password = a-long-test-password }
+          quoin.cluster.peer.trusted-network = true
+          """,
+          StandardOpenOption.APPEND);
+    }
+    Path output = directory.resolve("output");
+    Process dev =
+        new ProcessBuilder(
+                NodeProcess.command(
+                    "dev", "--in-process", "--data", "" + directory, "--port", "" + port))
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      Awaits.until(
+          "the ready line", () -> !dev.isAlive() || Files.readString(output).contains("ready: "));
+      assertThat(output).content().contains("ready: --endpoints");
+
+      Object[] put = {"put", "k", "v", "--endpoints", "localhost:" + port};
+      assertThat(kv.run(put).err()).contains("authenticate with");
+      kv.succeed(put, "--user", "admin", "--password-file", password);
+    } finally {
+      dev.destroyForcibly().waitFor();
     }
   }
 
