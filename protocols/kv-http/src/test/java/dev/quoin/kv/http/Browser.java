@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
@@ -81,8 +82,13 @@ final class Browser implements AutoCloseable {
 
   /** Loads the console of a node, as in a new tab. */
   void open(String host, WebNode node, String view) throws Exception {
+    open("http://" + host + ":" + node.port() + "/console" + view);
+  }
+
+  /** Loads an address that leads to the console, as in a new tab. */
+  void open(String address) throws Exception {
     leave();
-    driver.get("http://" + host + ":" + node.port() + "/console" + view);
+    driver.get(address);
     intercept();
   }
 
@@ -173,7 +179,8 @@ final class Browser implements AutoCloseable {
         eval(
             """
             Array.from((document.querySelector('dialog') ?? document).querySelectorAll('button, a, label, summary'))
-              .find(each => each.checkVisibility() && !each.disabled && each.innerText.trim() === arguments[0])\
+              .find(each => each.checkVisibility() && !each.matches(':disabled, .pager [aria-disabled=true]')
+                && each.innerText.trim() === arguments[0])\
             """,
             text);
   }
@@ -204,6 +211,11 @@ final class Browser implements AutoCloseable {
     new Actions(driver).click(control).pause(100).click().perform();
   }
 
+  /** Rests the pointer on the middle of an element. */
+  void hover(String selector) {
+    new Actions(driver).moveToElement(driver.findElement(By.cssSelector(selector))).perform();
+  }
+
   /** Types over the content of a field. */
   void fill(String selector, String text) throws Exception {
     type(selector, Keys.chord(Keys.CONTROL, "a"));
@@ -221,6 +233,10 @@ final class Browser implements AutoCloseable {
 
   void press(Keys key) {
     new Actions(driver).sendKeys(key).perform();
+  }
+
+  void resizeWindow(int width, int height) {
+    driver.manage().window().setSize(new Dimension(width, height));
   }
 
   /** Emulates a screen size and color scheme in Chromium. */

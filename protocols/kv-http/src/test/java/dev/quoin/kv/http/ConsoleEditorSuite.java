@@ -306,7 +306,7 @@ abstract class ConsoleEditorSuite extends ConsoleFixture {
   }
 
   @Test
-  void saveDoesNotShowTheExpiryOfAValueThatHasReplacedIt() throws Exception {
+  void acknowledgedSaveIsSavedWithItsOwnExpiryAlthoughAnotherValueReplacesIt() throws Exception {
     edit("overtaken", "a");
     browser.type("textarea", "b");
     browser.hold("PUT");
@@ -315,8 +315,40 @@ abstract class ConsoleEditorSuite extends ConsoleFixture {
     node.send("PUT", ENTRIES + "overtaken?ttl=1h", "c");
     browser.release(false);
 
-    browser.awaitText(MESSAGE, "another client has since changed it");
+    browser.awaitText(MESSAGE, "Saved.");
     assertThat(browser.text("#entry .left")).isEmpty();
+  }
+
+  @Test
+  void refusalOfASaveScrollsIntoALowWindowBesideALongList() throws Exception {
+    for (int i = 0; i < 50; i++) {
+      node.send("PUT", "/v1/keyspaces/low/entries/row" + i, "1");
+    }
+    String key = "segment:".repeat(20);
+    node.send("PUT", "/v1/keyspaces/low/entries/" + key, "one");
+    browser.resizeWindow(1366, 640);
+    try {
+      open("#keys/low/" + key);
+      browser.awaitValue("one");
+      browser.awaitText("#entries", "row49");
+      node.send("PUT", "/v1/keyspaces/low/entries/" + key, "two");
+
+      // Enter in this field saves, and unlike a click on Save moves neither the focus nor the page.
+      browser.fill("[name=ttl]", "1h");
+      browser.press(Keys.ENTER);
+
+      browser.awaitText(MESSAGE, "Your changes were not saved");
+      assertThat(
+              browser.is(
+                  """
+                  (box => document.elementFromPoint(box.left + 8, box.bottom - 2)?.innerText === 'Overwrite')(
+                    arguments[0].getBoundingClientRect())\
+                  """,
+                  browser.control("Overwrite")))
+          .isTrue();
+    } finally {
+      browser.resizeWindow(1440, 900);
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
 
 /** Tests the console's list of entries. */
 final class ConsoleListTest extends ConsoleFixture {
@@ -44,6 +45,35 @@ final class ConsoleListTest extends ConsoleFixture {
 
     browser.doubleClick("Previous");
     awaitPage(2, "row150");
+  }
+
+  @Test
+  void focusStaysOnThePagerAtTheLastAndTheFirstPage() throws Exception {
+    open("#keys/default");
+    browser.fill("[name=prefix]", "row2");
+    browser.awaitText("#entries a", "row200");
+
+    for (String button : List.of("next", "previous")) {
+      boolean isNext = button.equals("next");
+      browser.type("#" + button, Keys.ENTER);
+      awaitPage(isNext ? 2 : 1, isNext ? "row250" : "row200");
+      // A browser takes the focus from a disabled button when it next draws the page.
+      browser.eval("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+      assertThat(browser.eval("document.activeElement.id")).isEqualTo(button);
+
+      browser.press(Keys.ENTER);
+      awaitPage(isNext ? 2 : 1, isNext ? "row250" : "row200");
+    }
+  }
+
+  @Test
+  void addressOfAnUnknownKeyspaceSaysSoAndOffersNoWrite() throws Exception {
+    open("#keys/mistyped/key");
+
+    browser.awaitText("#entries", "The keyspace mistyped does not exist");
+    browser.awaitText(MESSAGE, "The keyspace mistyped does not exist");
+    assertThat(browser.control("New entry")).isNull();
+    assertThat(browser.control("Save")).isNull();
   }
 
   @Test

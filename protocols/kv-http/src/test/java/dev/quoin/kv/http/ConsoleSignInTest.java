@@ -9,6 +9,7 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.access.Accounts;
 import dev.quoin.kv.server.access.Grant;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -20,6 +21,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.NumericDate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +43,10 @@ final class ConsoleSignInTest extends ConsoleFixture {
       Accounts accounts = new Accounts(kv);
       accounts.putRole("clerk", List.of(Grant.parse("read,write:salaries")));
       accounts.putRole("guest", List.of(Grant.parse("read:default/public")));
+      accounts.putRole(
+          "sender", List.of(Grant.parse("read:default/item:"), Grant.parse("write:default")));
+      accounts.putUser("sam", "password", List.of("sender"));
+      accounts.putUser("operator", "password", List.of(Accounts.ADMIN));
       accounts.putUser("root", "secret", List.of(Accounts.ADMIN));
       accounts.putUser("bob", "password", List.of("guest"));
       for (String clerk : List.of("ann", "by-password", "by-token")) {
@@ -120,6 +126,7 @@ final class ConsoleSignInTest extends ConsoleFixture {
     browser.hold("GET v1/keyspaces$");
     browser.type("textarea", " plus bonus");
     browser.awaitHeld();
+    browser.hold("nothing");
     Awaits.until(
         () -> node.get("/v1/keyspaces", "Authorization", "Bearer " + token).statusCode() == 401);
     browser.click("Save");
@@ -173,6 +180,66 @@ final class ConsoleSignInTest extends ConsoleFixture {
     browser.awaitText("#entries", "public1");
     browser.click("Cluster");
     browser.awaitText("#summary", "Your entries are under Keys");
+  }
+
+  @Test
+  void userWhoCreatesAnEntryThatTheyMayNotReadStaysSignedIn() throws Exception {
+    open("#keys/default");
+    signIn("sam", "password");
+    browser.click("New entry");
+    browser.fill("[name=key]", "inbox:1");
+    browser.fill("textarea", "hello");
+    browser.fill("[name=ttl]", "1h");
+    browser.click("Save");
+    browser.awaitText(MESSAGE, "Saved.");
+    browser.awaitQuiet();
+
+    // The second check of the sign-in starts only if the first has passed.
+    for (int check = 0; check < 2; check++) {
+      browser.hold("GET v1/keyspaces$");
+      browser.release(false);
+    }
+
+    assertThat(browser.text(MESSAGE)).isEqualTo("Saved.");
+    assertThat(browser.text("#entry .left")).startsWith("expires in");
+    assertThat(browser.control("Sign out")).isNotNull();
+
+    browser.eval("(now => window.Date.now = () => now() + 7_200_000)(window.Date.now), null");
+    browser.awaitText(MESSAGE, "expiry time of this entry has passed");
+  }
+
+  @Test
+  void changeOfThePasswordEndsTheSignInWhileThePointerRestsOnAChart() throws Exception {
+    open("");
+    signIn("operator", "password");
+    browser.awaitText(".chart dd", "/s");
+    browser.hover(".chart svg");
+    browser.awaitText(".chart .axis", ":");
+
+    // An account holds its password's hash, so the copy of another administrator's changes it.
+    String accounts = "/v1/keyspaces/%s/entries/user%%2F".formatted(Accounts.KEYSPACE);
+    byte[] other = node.get(accounts + "root", ROOT).body();
+    assertThat(node.send("PUT", accounts + "operator", other, ROOT).statusCode()).isEqualTo(204);
+
+    browser.awaitText(FORM_MESSAGE, "Your sign-in has ended");
+    assertThat(wholePage()).doesNotContain("uptime", "/s");
+  }
+
+  @Test
+  void formOfANodeThatReturnsWithLoginsHasNoBannerOfTheOutage(@TempDir Path directory)
+      throws Exception {
+    String endpoint = "endpoint = \"localhost:%s\"".formatted(FreePorts.next(1));
+    try (WebNode open = WebNode.start(directory, endpoint)) {
+      browser.open("localhost", open, "");
+      browser.awaitText("#nodes", "uptime");
+    }
+    browser.awaitText("#stale", "is not responding");
+
+    String logins = " }, quoin.security { enabled = true, administrator.password = a-long-password";
+    try (WebNode _ = WebNode.start(directory, endpoint + logins)) {
+      browser.await("document.querySelector('#sign-in-view').checkVisibility()");
+      assertThat(browser.text("body")).contains("Password").doesNotContain("not responding");
+    }
   }
 
   @Test

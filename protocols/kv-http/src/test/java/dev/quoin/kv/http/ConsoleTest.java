@@ -129,6 +129,43 @@ final class ConsoleTest extends ConsoleFixture {
     assertThat(stored("made%20at%20" + host)).startsWith("<img");
   }
 
+  @Test
+  void longKeysShowTheirStartAndTheirEndEverywhere(@TempDir Path directory) throws Exception {
+    String start = "tenant:" + "0123456789".repeat(15);
+    try (WebNode fresh = WebNode.start(directory, "")) {
+      fresh.send("PUT", ENTRIES + start + ":ab", "first");
+      fresh.send("PUT", ENTRIES + start + ":cd", "second");
+      browser.resize(1366, 768, false);
+      browser.open("localhost", fresh, "");
+      browser.awaitText("#slowest", "put");
+      assertThat(browser.text("#slowest .key")).matches("tenant:\\d+…\\d+:(ab|cd)");
+      assertThat(
+              browser.is(
+                  "(box => box.scrollWidth === box.clientWidth)(document.querySelector('#slowest'))"))
+          .isTrue();
+
+      browser.open("localhost", fresh, "#keys/default/" + start + ":ab");
+      browser.awaitValue("first");
+      browser.awaitText("#entries", "second");
+      assertThat(browser.text("#entries"))
+          .containsPattern("(?s)tenant:\\d+…\\d+:ab.*tenant:\\d+…\\d+:cd");
+      assertThat(browser.text("#entry h2")).matches("tenant:\\d+…\\d+:ab");
+      assertThat(
+              browser.is(
+                  "Array.from(document.querySelectorAll('#entries .key, #entry h2')).every(key => key.scrollHeight === key.clientHeight)"))
+          .isTrue();
+      browser.click("Whole key");
+      assertThat(browser.text("#entry details .key")).isEqualTo(start + ":ab");
+
+      browser.type("textarea", " draft");
+      browser.eval("location.hash = arguments[0]", "#keys/default/" + start + ":cd");
+      browser.awaitValue("second");
+      assertThat(browser.text("#unsaved")).matches("Not saved: tenant:\\d+…\\d+:ab in default");
+      browser.click("Delete");
+      assertThat(browser.text("dialog")).containsPattern("Delete tenant:\\d+…\\d+:cd\\?");
+    }
+  }
+
   record Everything(String text, long number, boolean flag, Bytes bytes, UUID id) {}
 
   @Test
@@ -298,7 +335,6 @@ final class ConsoleTest extends ConsoleFixture {
                 .transport(NettyTransport.client())
                 .endpoints("localhost:" + port)
                 .build()) {
-      // The node begins to count at the first request for its overview.
       Awaits.until(() -> fresh.send("PUT", ENTRIES + "first", "1").statusCode() == 204);
       browser.open("localhost", fresh, "");
       browser.awaitText(".chart dd", "/s");

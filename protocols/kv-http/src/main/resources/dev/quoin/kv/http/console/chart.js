@@ -2,7 +2,7 @@ import {clock, el, svg} from './dom.js';
 
 const WIDTH = 300;
 const HEIGHT = 64;
-const SPAN_MILLIS = 5 * 60_000;
+export const SPAN_MILLIS = 5 * 60_000;
 
 /** The line is broken between points that are further apart than this. */
 const GAP_MILLIS = 7_000;
@@ -49,9 +49,8 @@ export class Chart {
   /** Draws the points, which are ordered oldest first and have their time in milliseconds in `at`. */
   show(points) {
     this.points = points;
-    if (points.length > 0) {
-      this.draw();
-    }
+    this.pointed = points.length === 0 ? null : this.pointed;
+    this.draw();
     this.updateLegend();
   }
 

@@ -1,11 +1,14 @@
 import {get} from './api.js';
 import {fromJson, toPath} from './bytes.js';
-import {Chart} from './chart.js';
+import {Chart, SPAN_MILLIS} from './chart.js';
 import {byId, bytes, clock, count, el, duration, replace, table, latency} from './dom.js';
-import {shownKey} from './notation.js';
+import {shortKey, shownKey} from './notation.js';
 
 /** The length to which the node truncates the key of a slow call. */
 const MAX_KEY_BYTES = 256;
+
+/** The characters of a slow call's key that leave room for the other columns. */
+const KEY_LENGTH = 40;
 
 /** The lag at which a replica is highlighted. A small lag is normal under write load. */
 const HIGH_LAG = 100;
@@ -31,6 +34,9 @@ byId('charts').append(...charts.map((chart) => chart.element));
 /** The overview on the screen, or null. */
 let shown = null;
 
+/** The points of the charts, oldest first. */
+let points = [];
+
 export const read = () => get('/v1/cluster?timeout=5s');
 
 /** Names the node that serves this page. */
@@ -41,7 +47,8 @@ export function clear() {
   shown = null;
   byId('overview').hidden = true;
   byId('cluster-title').textContent = 'Cluster';
-  charts.forEach((chart) => chart.show([]));
+  points = [];
+  charts.forEach((chart) => chart.show(points));
   ['summary', 'alarms', 'notes', 'nodes', 'shards', 'slowest'].forEach((id) => byId(id).replaceChildren());
 }
 
@@ -72,7 +79,7 @@ export function showSilence() {
 export function show(cluster) {
   shown = cluster;
   byId('overview').hidden = false;
-  const points = cluster.traffic.map((point) => ({...point, at: Date.parse(point.time)}));
+  points = merged(points, cluster.traffic.map((point) => ({...point, at: Date.parse(point.time)})));
   charts.forEach((chart) => chart.show(points));
   summary(cluster);
   const warnings = reported(cluster, 'warning_').map(([, warning]) => warning);
@@ -82,6 +89,19 @@ export function show(cluster) {
   byId('shards').parentElement.hidden = cluster.groups.length === 0;
   replace(byId('shards'), shards(cluster));
   replace(byId('slowest'), slowest(cluster));
+}
+
+/**
+ * A node that is down reports no traffic, and one that has restarted has forgotten its own. The sum
+ * of a past moment then lacks that node's share, so of two points for one moment the greater stays.
+ */
+function merged(earlier, latest) {
+  const total = (point) => point.readsPerSecond + point.writesPerSecond + point.failuresPerSecond;
+  const end = (latest.at(-1) ?? earlier.at(-1))?.at;
+  return Array.from(Map.groupBy([...latest, ...earlier], (point) => point.at).values(),
+    ([one, other = one]) => total(other) > total(one) ? other : one)
+    .filter((point) => point.at <= end && point.at > end - SPAN_MILLIS)
+    .sort((one, other) => one.at - other.at);
 }
 
 function list(id, sentences) {
@@ -233,9 +253,9 @@ function slowest(cluster) {
     ]));
 }
 
-/** Returns a link to the key, or plain text if the key may have been truncated. */
+/** Returns a link to the key, or only its start if the node may have cut off its end. */
 function keyOf(keyspace, key) {
   return key.length === MAX_KEY_BYTES
-    ? `${shownKey(key)}…`
-    : el('a', {href: `#keys/${encodeURIComponent(keyspace)}/${toPath(key)}`, class: 'key'}, shownKey(key));
+    ? el('span', {class: 'key'}, `${Array.from(shownKey(key)).slice(0, KEY_LENGTH - 1).join('')}…`)
+    : el('a', {href: `#keys/${encodeURIComponent(keyspace)}/${toPath(key)}`, class: 'key'}, shortKey(key, KEY_LENGTH));
 }

@@ -27,6 +27,7 @@ function show(next) {
     byId(`${name}-view`).hidden = name !== next;
   });
   document.querySelectorAll('nav a').forEach((link) => markCurrent(link, link.hash === `#${next}`));
+  byId('link').hidden = next === 'sign-in';
   byId('sign-out').hidden = user() === null;
 }
 
@@ -120,6 +121,8 @@ function showSignIn(message) {
   document.querySelector('dialog')?.close();
   form.querySelector('.message').textContent = message;
   show('sign-in');
+  // The form does not poll, so the banner of an earlier outage would stay.
+  showConnection();
   form.querySelector('input').focus();
 }
 

@@ -1,7 +1,7 @@
 import {ApiError, Latest} from './api.js';
 import {areEqual, fromText} from './bytes.js';
 import {bytes as size, confirm, duration, el} from './dom.js';
-import {shownKey} from './notation.js';
+import {shortKey, shownKey} from './notation.js';
 import {deleteEntry, isAddressable, putEntry, readEntry} from './stored.js';
 import {ValueField} from './value.js';
 
@@ -29,6 +29,9 @@ export class Editor {
   /** The entry as last read or written, null if it is absent, or undefined until it has been read. */
   #stored;
 
+  /** Whether a read has succeeded. A user may be allowed to write an entry, but not to read it. */
+  #wasRead = false;
+
   /** Counts the user's edits. The text is unsaved while this differs from #savedEdits. */
   #edits = 0;
   #savedEdits = 0;
@@ -54,6 +57,8 @@ export class Editor {
     this.#stored = key === null ? null : undefined;
     this.value = new ValueField((text) => this.#report(mistake(text)));
     this.title = el('h2', {tabindex: -1});
+    this.wholeKey = el('p', {class: 'key'});
+    this.details = el('details', {}, el('summary', {}, 'Whole key'), this.wholeKey);
     this.name = el('input', {name: 'key', required: true, autocapitalize: 'none', spellcheck: 'false'});
     this.nameLabel = el('label', {}, 'Key ', this.name);
     this.facts = el('p', {class: 'hint facts'});
@@ -66,7 +71,7 @@ export class Editor {
     this.message = el('div', {class: 'message', role: 'alert'});
     this.element = el('form', {onsubmit: (event) => this.#submit(event), oninput: (event) => this.#edited(event)},
       el('a', {class: 'back', href: `#keys/${encodeURIComponent(keyspace)}`}, 'All keys'),
-      this.title, key ? null : this.nameLabel, this.facts, this.left, this.value.element,
+      this.title, this.details, key ? null : this.nameLabel, this.facts, this.left, this.value.element,
       el('p', {class: 'row'}, el('label', {}, 'Expires after ', this.ttl), this.save, this.remove, this.discard),
       el('datalist', {id: 'times'}, ['never', '30s', '5m', '1h', '7d'].map((time) => el('option', {value: time}))),
       this.message);
@@ -81,9 +86,9 @@ export class Editor {
     return this.#isEdited || this.#writing !== null;
   }
 
-  /** Whether the editor shows a value that it has read from the store or written to it. */
-  get hasValue() {
-    return Boolean(this.#stored);
+  /** Whether the editor shows a stored value that the user was allowed to read. */
+  get hasReadValue() {
+    return this.#wasRead && Boolean(this.#stored);
   }
 
   focus() {
@@ -100,7 +105,9 @@ export class Editor {
     const stored = this.#stored;
     const isEditable = stored !== undefined && !(stored?.bytes.length > MAX_VALUE_BYTES);
     const isIdle = this.#writing === null;
-    this.title.textContent = this.key ? shownKey(this.key) : 'New entry';
+    this.title.textContent = this.key ? shortKey(this.key) : 'New entry';
+    this.wholeKey.textContent = this.key ? shownKey(this.key) : '';
+    this.details.hidden = !this.key || this.wholeKey.textContent === this.title.textContent;
     this.facts.textContent = stored ? `${size(stored.bytes.length)} · version ${stored.tag.replaceAll('"', '')}` : '';
     this.name.readOnly = !isIdle;
     this.value.element.hidden = !isEditable;
@@ -146,7 +153,10 @@ export class Editor {
 
   #checkExpiry() {
     this.#reads.run(() => readEntry(this.keyspace, this.key, 'HEAD'), (found) => {
-      if (this.#takeExpiry(found)) {
+      // The expiry of another value than the one on the screen is not shown.
+      const isSame = found?.tag === this.#stored.tag;
+      this.#stored = found && {...this.#stored, expiresAt: isSame ? found.expiresAt : null};
+      if (isSame) {
         return;
       }
       if (found === null) {
@@ -157,14 +167,13 @@ export class Editor {
         this.#read();
       }
       this.listener.written();
-    }, () => this.#renderExpiry());
-  }
-
-  /** Returns whether a response describes the value on the screen. The expiry of any other is not shown. */
-  #takeExpiry(found) {
-    const isSame = found?.tag === this.#stored.tag;
-    this.#stored = found && {...this.#stored, expiresAt: isSame ? found.expiresAt : null};
-    return isSame;
+    }, (failure) => {
+      // Without the right to read, or without the keyspace, asking again would not help.
+      if (failure.status === 403 || failure.status === 404) {
+        this.#stored = {...this.#stored, expiresAt: null};
+        this.#report(failure.status === 404 ? problem(failure.message) : note('The expiry time of this entry has passed.'));
+      }
+    });
   }
 
   #edited(event) {
@@ -202,6 +211,7 @@ export class Editor {
     this.#reads.run(() => readEntry(this.keyspace, this.key), (found) => {
       const isTooLarge = found?.bytes.length > MAX_VALUE_BYTES;
       this.#stored = found;
+      this.#wasRead = true;
       this.#inDoubt = [];
       this.#savedEdits = this.#edits;
       this.ttl.value = '';
@@ -235,9 +245,11 @@ export class Editor {
     const notice = await task().catch((failure) => !(failure instanceof ApiError) ? mistake(failure.message) : problem(
       failure.isInDoubt ? `The entry may or may not have been ${participle}. Try again. ${failure.message}`
         : failure.status === 401 ? `The entry was not ${participle}, because your sign-in had ended.`
-          : failure.message));
+          : `The entry was not ${participle}. ${failure.message}`));
     this.#writing = null;
     this.#report(notice);
+    // The message is at the editor's end, which a low window does not show.
+    this.message.scrollIntoView({block: 'nearest'});
     this.listener.written();
   }
 
@@ -296,29 +308,23 @@ export class Editor {
         ['Reload', () => this.#read()], ['Overwrite', overwrite]);
   }
 
-  async #saved({key, bytes, ttl, edits}, written) {
+  #saved({key, bytes, ttl, edits}, written) {
     this.key = key;
     this.nameLabel.remove();
     this.#inDoubt = [];
     this.#savedEdits = edits;
-    this.#stored = {bytes, tag: written.tag, expiresAt: ttl ? null : this.#stored?.expiresAt ?? null};
+    this.#stored = {bytes, tag: written.tag, expiresAt: written.expiresAt};
     this.value.saved(bytes);
     if (this.ttl.value === ttl) {
       this.ttl.value = '';
     }
-    // The write has succeeded even if its expiry cannot be read.
-    const found = await readEntry(this.keyspace, key, 'HEAD').catch(() => this.#stored);
-    if (this.#takeExpiry(found)) {
-      return note((this.#isEdited ? 'What you have typed since you chose Save is not saved yet.' : 'Saved.')
-        + caveat(written));
-    }
-    return found === null ? note(`The entry was saved, but has since expired or been deleted. ${RECREATE}`)
-      : problem('The entry was saved, but another client has since changed it.', ['Reload', () => this.#read()]);
+    return note((this.#isEdited ? 'What you have typed since you chose Save is not saved yet.' : 'Saved.')
+      + caveat(written));
   }
 
   async #delete() {
     const expected = this.#stored;
-    if (!await confirm(`Delete ${shownKey(this.key)}? This cannot be undone.`, 'Delete')) {
+    if (!await confirm(`Delete ${shortKey(this.key)}? This cannot be undone.`, 'Delete')) {
       return;
     }
     this.#write('Deleting…', 'deleted', async () => {

@@ -3,7 +3,7 @@ import {fromPath, toPath} from './bytes.js';
 import {byId, el, replace} from './dom.js';
 import {Editor} from './entry.js';
 import * as list from './list.js';
-import {shownKey} from './notation.js';
+import {shortKey} from './notation.js';
 import {isAddressable, isForbidden} from './stored.js';
 
 /** Stands for the key of a new entry in an address. No encoded key has this character. */
@@ -58,7 +58,7 @@ function changed() {
   list.mark(current && addressOf(current));
   const others = Array.from(editors).filter((editor) => editor !== current && !byId('keys-view').hidden);
   replace(byId('unsaved'), others.map((editor) => el('li', {}, 'Not saved: ',
-    el('a', {href: addressOf(editor), class: 'key'}, editor.key ? shownKey(editor.key) : 'a new entry'),
+    el('a', {href: addressOf(editor), class: 'key'}, editor.key ? shortKey(editor.key) : 'a new entry'),
     ` in ${editor.keyspace}`)));
 }
 
@@ -82,7 +82,7 @@ export function retry() {
 
 /** Returns false if the node now denies the open entry, or else the first one of the list. */
 export async function isStillReadable() {
-  const shown = current?.hasValue ? current : list.firstEntry();
+  const shown = current?.hasReadValue ? current : list.firstEntry();
   return shown === null || !isAddressable(shown.key) || !await isForbidden(shown.keyspace, shown.key);
 }
 

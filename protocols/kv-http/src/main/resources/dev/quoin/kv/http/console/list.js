@@ -2,7 +2,8 @@
 import {get, Latest, user} from './api.js';
 import {fromJson, shown, toPath} from './bytes.js';
 import {byId, bytes as size, el, markCurrent, replace, table} from './dom.js';
-import {prefixQueries, shownKey} from './notation.js';
+import {prefixQueries, shortKey} from './notation.js';
+import {missingKeyspace} from './stored.js';
 
 const PAGE = 50;
 const PREVIEW = 120;
@@ -83,7 +84,7 @@ async function read(wanted) {
       return {keyspaces, ...other};
     }
   }
-  return {keyspaces, ...page};
+  return {keyspaces, ...page, failure: page.entries?.length === 0 ? missingKeyspace(first, keyspaces) : page.failure};
 }
 
 async function readPage(keyspace, wanted) {
@@ -115,7 +116,7 @@ function show({keyspaces, keyspace, entries, rest = [], failure}) {
     place = {...place, keyspace};
     replace(choice, Array.from(new Set([...keyspaces, keyspace]), (name) => el('option', {}, name)));
     choice.value = keyspace;
-    byId('new-entry').disabled = false;
+    byId('new-entry').disabled = missingKeyspace(keyspace, keyspaces) !== null;
   }
   nextPage = rest;
   byId('entries').removeAttribute('aria-busy');
@@ -123,8 +124,13 @@ function show({keyspaces, keyspace, entries, rest = [], failure}) {
     : entries.length === 0 ? el('p', {class: 'hint'}, 'No matching keys.', place.prefix.includes('\\') ? ESCAPES : null)
       : table(['key', 'value', 'size'], entries.map(row)));
   byId('page').textContent = place.pages.length + rest.length > 0 ? `page ${place.pages.length + 1}` : '';
-  byId('previous').disabled = place.pages.length === 0;
-  byId('next').disabled = rest.length === 0;
+  enablePager(place.pages.length > 0, rest.length > 0);
+}
+
+/** A disabled button would lose the focus on the first or last page, so these are only marked as such. */
+function enablePager(hasPrevious, hasNext) {
+  byId('previous').setAttribute('aria-disabled', String(!hasPrevious));
+  byId('next').setAttribute('aria-disabled', String(!hasNext));
 }
 
 function problem(failure) {
@@ -137,7 +143,7 @@ function row(entry) {
   const value = fromJson(entry.value);
   const href = link(place.keyspace, toPath(key));
   return [
-    el('a', {href, class: 'key', 'aria-current': href === markedAddress && 'true'}, shownKey(key)),
+    el('a', {href, class: 'key', 'aria-current': href === markedAddress && 'true'}, shortKey(key)),
     el('span', {class: 'preview'}, shown(value, PREVIEW)),
     size(value.length),
   ];
@@ -160,9 +166,8 @@ export function clear() {
   reads.cancel();
   stopTyping();
   [byId('entries'), byId('page'), choice].forEach((element) => element.replaceChildren());
-  ['previous', 'next', 'new-entry'].forEach((id) => {
-    byId(id).disabled = true;
-  });
+  enablePager(false, false);
+  byId('new-entry').disabled = true;
   prefix.value = '';
 }
 
@@ -182,8 +187,8 @@ function filter() {
 }
 
 /** Ignores a click while a page is on its way, because it was meant for the page on the screen. */
-function turnTo(pages) {
-  if (!reads.isInFlight) {
+function turnTo(pages, button) {
+  if (!reads.isInFlight && button.getAttribute('aria-disabled') === 'false') {
     moveTo({...place, pages});
     scrollTo(0, 0);
   }
@@ -200,5 +205,5 @@ prefix.addEventListener('input', () => {
 choice.addEventListener('change', () => {
   location.hash = link(choice.value);
 });
-byId('previous').addEventListener('click', () => turnTo(place.pages.slice(0, -1)));
-byId('next').addEventListener('click', () => turnTo([...place.pages, nextPage]));
+byId('previous').addEventListener('click', ({target}) => turnTo(place.pages.slice(0, -1), target));
+byId('next').addEventListener('click', ({target}) => turnTo([...place.pages, nextPage], target));

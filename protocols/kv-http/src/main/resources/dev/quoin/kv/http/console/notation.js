@@ -34,6 +34,14 @@ export function shownKey(key) {
   return tuple ?? escaped(toRaw(key)).replace(/^(\{[^}]*\})?\(/, '$1\\x28').replace(/^ | $/g, '\\x20');
 }
 
+/** Like {@link shownKey}, but leaves out the middle of a long key, because keys often differ only at the end. */
+export function shortKey(key, maxLength = 120) {
+  const characters = Array.from(shownKey(key));
+  const half = maxLength / 2;
+  return (characters.length <= maxLength ? characters : characters.toSpliced(half - 1, characters.length - maxLength + 1, '…'))
+    .join('');
+}
+
 function escaped(raw) {
   const doubled = raw.replaceAll('\\', '\\\\');
   return toText(fromRaw(doubled))?.replace(INVISIBLE, (char) => escapes(toRaw(fromText(char))))
