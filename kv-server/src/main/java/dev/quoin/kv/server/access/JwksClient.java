@@ -1,23 +1,25 @@
 package dev.quoin.kv.server.access;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.server.config.JwksConfig;
 import dev.quoin.kv.server.config.TextFile;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
@@ -30,14 +32,18 @@ final class JwksClient {
   private static final int MAX_BYTES = 1 << 20;
   private static final Pattern BEARER = Pattern.compile("[!-~]+");
 
+  private record Download(int status, Bytes body) {}
+
   private final JwksConfig config;
   private final FileStore files;
+  private final Scheduler scheduler;
   private final @Nullable Tls tls;
 
   /** Throws INVALID_ARGUMENT if the CA file or the bearer file is unusable. */
   JwksClient(JwksConfig config, Platform platform) {
     this.config = config;
     this.files = platform.files();
+    this.scheduler = platform.scheduler();
     Path ca = config.ca();
     this.tls = ca == null ? null : Tls.open(TlsFiles.authority(ca), platform);
     var _ = request();
@@ -49,20 +55,21 @@ final class JwksClient {
 
   /** Blocks for up to the timeout. The message of a failure says what to check. */
   TokenKeys fetch() throws IOException {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
     // Fetches are rare, so each has its own client, which trusts the CA file as it is now.
     HttpClient client = newClient();
-    int status;
+    Download download;
     try {
-      status = download(client, body);
+      download = download(client);
     } finally {
       client.shutdownNow();
     }
-    if (status != 200) {
-      throw new IOException("HTTP " + status + "; " + advice(status));
+    if (download.body().length() > MAX_BYTES) {
+      throw new IOException("the response is larger than 1 MiB; check the URL");
+    } else if (download.status() != 200) {
+      throw new IOException("HTTP " + download.status() + "; " + advice(download.status()));
     }
     try {
-      return TokenKeys.published(TextFile.decode(body.toByteArray()));
+      return TokenKeys.published(TextFile.decode(download.body().toByteArray()));
     } catch (JoseException | RuntimeException e) {
       throw new IOException(
           "the response is not a JWKS; for an OpenID provider, use the jwks_uri in its"
@@ -71,26 +78,28 @@ final class JwksClient {
     }
   }
 
-  /** Returns the status. A request's own timeout would not cover the response's body. */
-  private int download(HttpClient client, ByteArrayOutputStream body) throws IOException {
-    CompletableFuture<Integer> status = new CompletableFuture<>();
-    CompletableFuture<HttpResponse<Void>> exchange =
-        client.sendAsync(
-            request(),
-            HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                chunk -> chunk.ifPresent(bytes -> append(bytes, body, status))));
-    var _ =
-        exchange.whenComplete((response, failure) -> {
-          if (failure == null) {
-            status.complete(response.statusCode());
-          } else {
-            status.completeExceptionally(explain(Futures.unwrap(failure)));
+  /**
+   * Waits for another thread, because a request's own timeout would not cover the response's body,
+   * and {@code sendAsync} completes in the common pool, which the application may occupy.
+   */
+  private Download download(HttpClient client) throws IOException {
+    HttpRequest request = request();
+    FutureTask<Download> exchange =
+        new FutureTask<>(() -> {
+          HttpResponse<InputStream> response =
+              client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+          try (InputStream body = response.body()) {
+            return new Download(
+                response.statusCode(), Bytes.copyOf(body.readNBytes(MAX_BYTES + 1)));
           }
         });
+    scheduler.executeBlocking(exchange);
     try {
-      return status.get(config.timeout().toNanos(), TimeUnit.NANOSECONDS);
+      return exchange.get(config.timeout().toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException explained ? explained : new IOException(e);
+      // The client wraps the failure of an exchange in an exception of its own.
+      Throwable thrown = Objects.requireNonNullElse(e.getCause(), e);
+      throw explain(Objects.requireNonNullElse(thrown.getCause(), thrown));
     } catch (TimeoutException e) {
       throw new IOException(
           "no complete response within %s ms; check the server, the network and jwks.timeout"
@@ -99,16 +108,6 @@ final class JwksClient {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
-    }
-  }
-
-  private static void append(
-      byte[] bytes, ByteArrayOutputStream body, CompletableFuture<Integer> status) {
-    if (body.size() + bytes.length <= MAX_BYTES) {
-      body.writeBytes(bytes);
-    } else {
-      status.completeExceptionally(
-          new IOException("the response is larger than 1 MiB; check the URL"));
     }
   }
 

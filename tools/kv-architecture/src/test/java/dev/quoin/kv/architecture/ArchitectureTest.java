@@ -109,4 +109,9 @@ final class ArchitectureTest {
   void productionCodeAccessesFilesOnlyThroughTheFileSystemAbstraction() {
     Rules.fileAccessGoesThroughThePlatform().check(classes);
   }
+
+  @Test
+  void productionCodeDoesNotUseTheCommonPool() {
+    Rules.commonPoolIsNotUsed().check(classes);
+  }
 }

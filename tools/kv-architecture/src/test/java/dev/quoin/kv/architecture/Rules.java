@@ -27,6 +27,9 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** The rules over compiled classes. A module without classes satisfies all of them. */
 final class Rules {
@@ -295,6 +298,56 @@ final class Rules {
         .should()
         .accessTargetWhere(target("open a file", Rules::opensFiles))
         .allowEmptyShould(true);
+  }
+
+  /**
+   * The application's tasks may occupy the common pool for good, and it has one thread on two CPUs.
+   * kv-bench is exempt, because no application shares its process. {@code BlockedCommonPoolTest}
+   * finds the uses that are not listed here.
+   */
+  static ArchRule commonPoolIsNotUsed() {
+    return noClasses()
+        .that()
+        .resideInAPackage(OURS)
+        .and()
+        .resideOutsideOfPackage("dev.quoin.kv.bench..")
+        .should()
+        .accessTargetWhere(target("use the common pool", Rules::usesCommonPool))
+        .allowEmptyShould(true);
+  }
+
+  private static boolean usesCommonPool(AccessTarget target) {
+    if (!(target instanceof AccessTarget.CodeUnitAccessTarget call)) {
+      return false;
+    }
+    JavaClass owner = target.getOwner();
+    String name = target.getName();
+    List<JavaClass> parameters = call.getRawParameterTypes();
+    boolean lacksExecutor = parameters.stream().noneMatch(equivalentTo(Executor.class));
+    if (owner.isAssignableTo(CompletableFuture.class)
+        || owner.isEquivalentTo(CompletionStage.class)) {
+      // The common pool also runs the timers of futures, even if an executor is given.
+      return (name.endsWith("Async") && lacksExecutor)
+          || Set.of("orTimeout", "completeOnTimeout", "delayedExecutor", "defaultExecutor")
+              .contains(name);
+    } else if (name.equals("parallelStream")
+        || (name.startsWith("parallel") && owner.getPackageName().startsWith("java."))) {
+      return true;
+    }
+    return switch (owner.getName()) {
+      case "java.lang.Process", "java.lang.ProcessHandle" -> name.equals("onExit");
+      case "java.net.http.HttpClient" -> name.equals("sendAsync");
+      case "java.net.http.HttpResponse$BodyHandlers",
+          "java.net.http.HttpResponse$BodySubscribers" ->
+          name.equals("fromSubscriber");
+      case "java.util.concurrent.ForkJoinPool" -> name.equals("commonPool");
+      case "java.util.concurrent.SubmissionPublisher" -> name.equals("<init>") && lacksExecutor;
+      // Bulk operations take a threshold for parallelism first.
+      case "java.util.concurrent.ConcurrentHashMap" ->
+          !parameters.isEmpty() && parameters.getFirst().isEquivalentTo(long.class);
+      case "java.util.concurrent.RecursiveAction", "java.util.concurrent.RecursiveTask" -> true;
+      default -> false;
+    };
   }
 
   private static boolean ambient(AccessTarget target) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.quoin.kv.core.fixture.CommonPoolCalls;
 import dev.quoin.kv.core.fixture.SystemAccessHelper;
 import dev.quoin.kv.spi.fixture.LeakyContract;
 import dev.quoin.kv.storage.lmdb.fixture.LmdbInternal;
@@ -96,6 +97,26 @@ final class RulesTest {
         .contains("FileChannel.open")
         .contains("java.io.FileInputStream.<init>")
         .contains("java.io.RandomAccessFile.<init>");
+  }
+
+  @Test
+  void architectureRuleReportsEachUseOfTheCommonPoolButNoCallWithAnExecutor() {
+    assertThat(messageOf(Rules.commonPoolIsNotUsed(), CommonPoolCalls.class))
+        .contains(
+            "runAsync(java.lang.Runnable)",
+            "thenRunAsync(java.lang.Runnable)",
+            ".orTimeout(",
+            ".delayedExecutor(",
+            ".sendAsync(",
+            ".fromSubscriber(",
+            ".onExit(",
+            ".parallelStream(",
+            ".parallel(",
+            ".parallelSort(",
+            ".forEachKey(",
+            ".commonPool(",
+            "SubmissionPublisher.<init>()")
+        .doesNotContain("supplyAsync");
   }
 
   private static void assertCaught(ArchRule rule, Class<?>... classes) {

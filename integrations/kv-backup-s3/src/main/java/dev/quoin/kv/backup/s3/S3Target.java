@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.backup.BackupTarget;
-import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,16 +27,16 @@ final class S3Target implements BackupTarget {
 
   private final Location location;
   private final CredentialSource source;
-  private final Clock clock;
+  private final Platform platform;
 
   /** Null once closed. Does not follow redirects, which would leak the token to another host. */
   private volatile @Nullable HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  S3Target(Location location, CredentialSource source, Clock clock) {
+  S3Target(Location location, CredentialSource source, Platform platform) {
     this.location = location;
     this.source = source;
-    this.clock = clock;
+    this.platform = platform;
   }
 
   @Override
@@ -154,10 +154,10 @@ final class S3Target implements BackupTarget {
     }
     // First, so that renewing the credentials does not count toward the transfer's timeouts.
     Credentials credentials = source.credentials();
-    Transfer transfer = new Transfer(clock, failures);
+    Transfer transfer = new Transfer(platform, failures);
     HttpRequest.Builder request =
         HttpRequest.newBuilder(url).method(method, transfer.publisher(body));
-    new Signer(credentials, location.region(), Instant.ofEpochMilli(clock.wallMillis()))
+    new Signer(credentials, location.region(), Instant.ofEpochMilli(platform.clock().wallMillis()))
         .sign(method, url, headers, body)
         .forEach(request::header);
     return transfer.run(open, request.build(), () -> client == null);

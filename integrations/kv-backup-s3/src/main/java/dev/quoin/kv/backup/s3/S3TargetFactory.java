@@ -53,7 +53,7 @@ public final class S3TargetFactory implements BackupTargetFactory {
   public BackupTarget open(String location, Map<String, String> environment, Platform platform) {
     Environment variables = new Environment(environment, platform.files());
     Location parsed = Location.parse(location, variables);
-    return new S3Target(parsed, source(variables), platform.clock());
+    return new S3Target(parsed, source(variables), platform);
   }
 
   /** Uses the SDK only on request, because it may pick up any identity that the machine has. */

@@ -4,6 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -17,8 +19,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -27,8 +31,12 @@ import java.util.function.BooleanSupplier;
  * One HTTP exchange with limits on time and response size. The JDK's request timeout is not enough:
  * it stops applying once the response headers arrive, and cannot distinguish a slow upload from a
  * stalled one.
+ *
+ * <p>{@code HttpClient.sendAsync} and {@code BodySubscribers.fromSubscriber} complete in the common
+ * pool, which the application's tasks may occupy. So a thread of the scheduler calls {@code send},
+ * and this class receives the body itself.
  */
-final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
+final class Transfer implements HttpResponse.BodySubscriber<byte[]> {
   static final int MAX_BYTES = 64 << 20;
 
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
@@ -36,14 +44,17 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
   private static final int CHECK_MILLIS = 50;
 
   private final Clock clock;
+  private final Scheduler scheduler;
   private final S3Errors failures;
   private final long startNanos;
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+  private final CompletableFuture<byte[]> complete = new CompletableFuture<>();
   private volatile long progressNanos;
   private volatile boolean tooLarge;
 
-  Transfer(Clock clock, S3Errors failures) {
-    this.clock = clock;
+  Transfer(Platform platform, S3Errors failures) {
+    this.clock = platform.clock();
+    this.scheduler = platform.scheduler();
     this.failures = failures;
     this.startNanos = clock.nanos();
     this.progressNanos = startNanos;
@@ -70,10 +81,9 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
 
   /** Sends the request and waits for the whole response, whatever its status. */
   HttpResponse<byte[]> run(HttpClient client, HttpRequest request, BooleanSupplier closed) {
-    CompletableFuture<HttpResponse<byte[]>> pending =
-        client.sendAsync(
-            request,
-            HttpResponse.BodyHandlers.fromSubscriber(this, self -> received.toByteArray()));
+    FutureTask<HttpResponse<byte[]>> pending =
+        new FutureTask<>(() -> client.send(request, head -> this));
+    scheduler.executeBlocking(pending);
     try {
       while (true) {
         try {
@@ -89,12 +99,14 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
         }
       }
     } catch (ExecutionException e) {
-      throw failures.broken(Objects.requireNonNullElse(e.getCause(), e));
+      // The client wraps the failure of an exchange in an exception of its own.
+      Throwable thrown = Objects.requireNonNullElse(e.getCause(), e);
+      throw failures.broken(Objects.requireNonNullElse(thrown.getCause(), thrown));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw failures.abandoned(ErrorCode.CANCELLED, "the thread was interrupted");
     } finally {
-      // Closes the connection if the exchange is unfinished.
+      // If the exchange is unfinished, the interrupt makes the client close the connection.
       pending.cancel(true);
     }
   }
@@ -139,9 +151,16 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
 
   @Override
   public void onError(Throwable failure) {
-    // The response future fails with the same error.
+    complete.completeExceptionally(failure);
   }
 
   @Override
-  public void onComplete() {}
+  public void onComplete() {
+    complete.complete(received.toByteArray());
+  }
+
+  @Override
+  public CompletionStage<byte[]> getBody() {
+    return complete;
+  }
 }

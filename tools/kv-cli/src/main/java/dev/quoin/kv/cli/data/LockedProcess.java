@@ -7,11 +7,8 @@ import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class LockedProcess implements AutoCloseable {
   /** How long the child has to exit after SIGTERM before it is killed. */
   private static final int GRACE_SECONDS = 5;
+
+  private static final int POLL_MILLIS = 20;
 
   private final Terminal terminal;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -82,12 +81,13 @@ final class LockedProcess implements AutoCloseable {
     List<ProcessHandle> all =
         Stream.concat(Stream.of(running.toHandle()), running.descendants()).toList();
     all.forEach(ProcessHandle::destroy);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
     try {
-      CompletableFuture.allOf(
-              all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new))
-          .get(GRACE_SECONDS, TimeUnit.SECONDS);
-    } catch (TimeoutException | ExecutionException e) {
-      all.forEach(ProcessHandle::destroyForcibly);
+      // Descendants can only be polled. ProcessHandle.onExit does that too, in the common pool.
+      while (all.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - deadline < 0) {
+        Thread.sleep(POLL_MILLIS);
+      }
+      all.stream().filter(ProcessHandle::isAlive).forEach(ProcessHandle::destroyForcibly);
     } catch (InterruptedException e) {
       all.forEach(ProcessHandle::destroyForcibly);
       Thread.currentThread().interrupt();

@@ -55,13 +55,9 @@ final class DevProcesses implements AutoCloseable {
     Thread out = forward(node, process.getInputStream(), terminal.out());
     Thread err = forward(node, process.getErrorStream(), terminal.err());
     exits.add(
-        process
-            .onExit()
-            .thenAcceptAsync(ended -> {
-              join(out);
-              join(err);
-              ended(node, ended.exitValue());
-            }));
+        CompletableFuture.runAsync(
+            () -> awaitExit(node, process, out, err),
+            task -> Thread.ofPlatform().name("kv-exit-" + node.name()).daemon().start(task)));
   }
 
   private static Thread forward(DevNode node, InputStream from, PrintStream to) {
@@ -81,9 +77,12 @@ final class DevProcesses implements AutoCloseable {
     return forwarder;
   }
 
-  private static void join(Thread forwarder) {
+  private void awaitExit(DevNode node, Process process, Thread out, Thread err) {
     try {
-      forwarder.join();
+      int code = process.waitFor();
+      out.join();
+      err.join();
+      ended(node, code);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -21,11 +21,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -48,6 +50,8 @@ import picocli.CommandLine.Option;
 public final class ServerCommand extends TerminalCommand implements Callable<Integer> {
   /** The system property that holds the ID of a parent process that the node must not outlive. */
   public static final String PARENT_PROPERTY = "quoin.kv.parent";
+
+  private static final Duration PARENT_POLL = Duration.ofMillis(500);
 
   private static final Set<String> SCHEDULES =
       Set.of("quoin.backup.schedule", "quoin.backup.trial-restore");
@@ -149,17 +153,20 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
   private static void followParent() {
     Long parent = Long.getLong(PARENT_PROPERTY);
     if (parent != null) {
-      CompletableFuture<?> end =
-          ProcessHandle.of(parent)
-              .<CompletableFuture<?>>map(ProcessHandle::onExit)
-              .orElseGet(() -> CompletableFuture.completedFuture(null));
-      var _ = end.thenRunAsync(() -> System.exit(0));
+      Thread.ofPlatform().name("kv-parent").daemon().start(() -> exitAfter(parent));
       if (!ProcessHandle.current().supportsNormalTermination()) {
-        Thread reader = new Thread(ServerCommand::exitOnInput, "kv-parent");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform().name("kv-input").daemon().start(ServerCommand::exitOnInput);
       }
     }
+  }
+
+  /** Polls, as {@code ProcessHandle.onExit} does, which however needs the common pool. */
+  private static void exitAfter(long pid) {
+    Optional<ProcessHandle> process = ProcessHandle.of(pid);
+    while (process.filter(ProcessHandle::isAlive).isPresent()) {
+      LockSupport.parkNanos(PARENT_POLL.toNanos());
+    }
+    System.exit(0);
   }
 
   /** Stands in for a termination signal, which a parent on Windows cannot send. */

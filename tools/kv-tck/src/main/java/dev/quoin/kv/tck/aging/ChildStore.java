@@ -79,7 +79,7 @@ public final class ChildStore implements AgingSubject, AutoCloseable {
       }
       Files.writeString(log, line + "\n", StandardOpenOption.APPEND);
     }
-    int status = process.onExit().join().exitValue();
+    int status = awaitExit();
     List<String> all = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
     List<String> tail = all.subList(Math.max(0, all.size() - LOG_LINES), all.size());
     throw new AssertionError(
@@ -88,6 +88,16 @@ public final class ChildStore implements AgingSubject, AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.destroyForcibly();
+    var _ = awaitExit();
+  }
+
+  private int awaitExit() {
+    try {
+      return process.waitFor();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while the store's process was exiting", e);
+    }
   }
 }

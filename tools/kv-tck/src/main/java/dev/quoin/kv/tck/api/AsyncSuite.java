@@ -73,7 +73,7 @@ abstract class AsyncSuite extends KvSuite {
               .thenApply(found -> found.orElseThrow().value()));
     }
     for (CompletableFuture<Bytes> chain : chains) {
-      assertThat(chain.orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(utf8("c"));
+      assertThat(chain).succeedsWithin(30, TimeUnit.SECONDS).isEqualTo(utf8("c"));
     }
   }
 

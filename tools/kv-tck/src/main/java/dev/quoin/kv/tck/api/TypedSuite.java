@@ -212,12 +212,14 @@ abstract class TypedSuite extends KvSuite {
     List<CompletableFuture<Void>> counters = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       counters.add(
-          CompletableFuture.runAsync(() -> {
-            for (int n = 0; n < 100; n++) {
-              map.merge("visits", 1L, Long::sum);
-              map.compute("last", (key, value) -> value == null ? 1L : null);
-            }
-          }));
+          CompletableFuture.runAsync(
+              () -> {
+                for (int n = 0; n < 100; n++) {
+                  map.merge("visits", 1L, Long::sum);
+                  map.compute("last", (key, value) -> value == null ? 1L : null);
+                }
+              },
+              task -> new Thread(task).start()));
     }
     counters.forEach(CompletableFuture::join);
     assertThat(map).isEqualTo(Map.of("visits", 400L));

@@ -27,8 +27,13 @@ public final class ReleaseJars {
             .redirectErrorStream(true)
             .start();
     String output = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
-    if (script.onExit().join().exitValue() != 0) {
-      throw new IOException(output);
+    try {
+      if (script.waitFor() != 0) {
+        throw new IOException(output);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while building " + commit, e);
     }
     return Path.of(output.substring(output.lastIndexOf('\n') + 1));
   }
