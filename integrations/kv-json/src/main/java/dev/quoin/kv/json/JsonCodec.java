@@ -66,6 +66,7 @@ public final class JsonCodec<T> implements Codec<T> {
   private final ObjectReader reader;
   private final ObjectMapper skipping;
   private final LostProperties lostProperties;
+  private final UnfilledCollections unfilled;
   private final SecondTrip secondTrip;
   private final UnknownProperties unknownProperties;
   private final int maxLosslessBytes;
@@ -77,6 +78,7 @@ public final class JsonCodec<T> implements Codec<T> {
     this.type = type;
     this.mapper = mappers.whole();
     this.skipping = mappers.skipping();
+    this.unfilled = mappers.unfilled();
     this.writer = mapper.writerFor(type);
     this.reader = mapper.readerFor(type);
     this.lostProperties = new LostProperties(mapper);
@@ -209,6 +211,7 @@ public final class JsonCodec<T> implements Codec<T> {
     } catch (JacksonException e) {
       throw unreadable(e);
     }
+    unfilled.check(mapper, lostProperties, old, stored);
     if (stored.equals(tryWrite(old)) || !unknownProperties.isJson()) {
       return encode(change.apply(old));
     }
@@ -302,7 +305,9 @@ public final class JsonCodec<T> implements Codec<T> {
   @Override
   public T decode(Bytes bytes) {
     try {
-      return read(reader, bytes);
+      T value = read(reader, bytes);
+      unfilled.check(mapper, lostProperties, value, bytes);
+      return value;
     } catch (JacksonException e) {
       T rest = readSkipping(bytes);
       if (rest == null) {

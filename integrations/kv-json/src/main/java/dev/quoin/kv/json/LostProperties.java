@@ -185,7 +185,7 @@ final class LostProperties {
     return values.collect(Collectors.toSet());
   }
 
-  private static @Nullable Object read(AnnotatedMember member, Object owner) {
+  static @Nullable Object read(AnnotatedMember member, Object owner) {
     try {
       member.fixAccess(true);
       return member.getValue(owner);
@@ -195,7 +195,7 @@ final class LostProperties {
   }
 
   /** Returns the application's objects that a value stores, by class. */
-  private Map<Class<?>, List<Object>> objectsIn(@Nullable Object value) {
+  Map<Class<?>, List<Object>> objectsIn(@Nullable Object value) {
     Map<Class<?>, List<Object>> found = new LinkedHashMap<>();
     collect(value, Collections.newSetFromMap(new IdentityHashMap<>()), found);
     return found;
@@ -222,7 +222,7 @@ final class LostProperties {
     }
   }
 
-  private ClassShape shapeOf(Class<?> type) {
+  ClassShape shapeOf(Class<?> type) {
     ClassShape known = shapes.get(type);
     return known != null ? known : shapes.computeIfAbsent(type, _ -> ClassShape.of(mapper, type));
   }

@@ -15,7 +15,7 @@ import tools.jackson.databind.cfg.MapperBuilder;
  * @param skipping reads only what the mapper reads. A read-only property may have a type that
  *     Jackson cannot create, and the rest of its row must stay readable
  */
-record Mappers(ObjectMapper whole, ObjectMapper skipping) {
+record Mappers(ObjectMapper whole, ObjectMapper skipping, UnfilledCollections unfilled) {
   static final Mappers DEFAULT = create(StoredFormat.builder().build());
 
   /** Kept for each mapper, because a new copy would introspect every class again. */
@@ -29,16 +29,18 @@ record Mappers(ObjectMapper whole, ObjectMapper skipping) {
   /** For a codec that compares every field with its copy, and has another form to fall back on. */
   static Mappers exact(ObjectMapper mapper) {
     ObjectMapper guarded = guarded(mapper).build();
-    return new Mappers(guarded, guarded);
+    return new Mappers(guarded, guarded, new UnfilledCollections());
   }
 
   private static Mappers create(ObjectMapper mapper) {
+    UnfilledCollections unfilled = new UnfilledCollections();
     return new Mappers(
         withTimes(mapper)
             .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-            .addModule(new ReadOnlyProperties())
+            .addModules(new ReadOnlyProperties(), unfilled.module())
             .build(),
-        withTimes(mapper).build());
+        withTimes(mapper).build(),
+        unfilled);
   }
 
   private static MapperBuilder<?, ?> withTimes(ObjectMapper mapper) {

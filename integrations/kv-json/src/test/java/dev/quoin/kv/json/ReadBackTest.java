@@ -460,8 +460,12 @@ class ReadBackTest {
     route.getStops().add("Bern");
     Bytes json = JsonCodec.of(Route.class).encode(route);
 
-    assertThatThrownBy(() -> JsonCodec.of(Route.class, MAPPERS.get(1)).encode(route))
-        .hasMessageContaining("the property stops");
+    Codec<Route> other = JsonCodec.of(Route.class, MAPPERS.get(1));
+
+    assertThatThrownBy(() -> other.encode(route)).hasMessageContaining("the property stops");
+    assertThatThrownBy(() -> other.decode(json)).hasMessageContainingAll("stops", "mapperBuilder");
+    assertThatThrownBy(() -> other.rewrite(json, same -> same)).hasMessageContaining("stops");
+    assertThat(other.decode(other.encode(new Route())).getStops()).isEmpty();
     assertThat(JsonCodec.of(Route.class).decode(json).getStops()).containsExactly("Bern");
   }
 }
