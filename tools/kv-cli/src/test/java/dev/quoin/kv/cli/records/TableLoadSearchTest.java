@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Loads dumps in any order into a node, beside an application that looks rows up. Some loads stop
  * halfway, and some of those are continued.
  */
+@Tag("integration")
 class TableLoadSearchTest {
   private static final int ROWS = 1_300;
   private static final Duration LONG = Duration.ofMinutes(1);
@@ -51,7 +53,11 @@ class TableLoadSearchTest {
     SORTED,
     REVERSED,
     SHUFFLED,
-    FOLLOWED_BY_OTHER_ROWS
+    FOLLOWED_BY_OTHER_ROWS;
+
+    boolean mixesEntries() {
+      return this == SORTED || this == REVERSED || this == SHUFFLED;
+    }
   }
 
   private enum End {
@@ -106,6 +112,10 @@ class TableLoadSearchTest {
     List<String> lines = arrange(order, random);
     int stop = end == End.WHOLE ? lines.size() : random.nextInt(lines.size());
     List<String> first = new ArrayList<>(lines.subList(0, stop));
+    // In a file without the list, nothing tells an entry from a key of the application's own.
+    if (end == End.CUT && !first.contains(dump.get(ROWS)) && order.mixesEntries()) {
+      first.add(dump.get(ROWS));
+    }
     if (end == End.REFUSED) {
       first.add("no JSON");
     }

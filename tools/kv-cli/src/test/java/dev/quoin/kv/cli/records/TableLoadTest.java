@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -134,6 +135,21 @@ class TableLoadTest {
     dump("{shop}");
     assertThat(file).hasContent(dumped);
     withTable(users -> assertThat(users.by(MAIL).find("u7")).contains(new Row<>(7L, "u7")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {700, ROWS + 700})
+  void failedLoadContinuesAfterTheApplicationHasBuiltTheIndex(int written) throws IOException {
+    store = directory.resolve("other");
+    List<String> lines = new ArrayList<>(Files.readAllLines(file));
+    lines.add(written, "no JSON");
+    Path broken = Files.write(directory.resolve("broken.jsonl"), lines);
+    assertThat(kv.run("load", broken, "--data", store).code()).isNotZero();
+    assertIndexed(written > ROWS ? ROWS : 512);
+
+    load();
+
+    assertIndexed(ROWS);
   }
 
   @Test
