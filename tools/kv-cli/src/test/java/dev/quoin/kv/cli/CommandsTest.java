@@ -119,8 +119,13 @@ class CommandsTest {
     kv.withInput("");
     Answer nothing = run(data, "mmap", "put", "k");
     assertThat(nothing.code()).isEqualTo(2);
-    assertThat(nothing.err()).contains("missing value; use put KEY VALUE", "put KEY ''");
+    assertThat(nothing.err()).contains("standard input is empty", "put KEY ''");
     assertThat(run(data, "mmap", "get", "k").out()).isEqualTo("kept");
+
+    assertThat(run(data, "mmap", "put", "new").code()).isZero();
+    Answer empty = run(data, "mmap", "get", "new");
+    assertThat(empty.code()).isZero();
+    assertThat(empty.out()).isEmpty();
   }
 
   @Test

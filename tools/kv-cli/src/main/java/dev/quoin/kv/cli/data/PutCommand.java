@@ -53,6 +53,8 @@ public final class PutCommand extends KeyCommand {
       })
   @Nullable Acknowledgement acknowledgement;
 
+  private boolean isInputEmpty;
+
   PutCommand(Terminal terminal) {
     super(terminal);
   }
@@ -60,24 +62,23 @@ public final class PutCommand extends KeyCommand {
   @Override
   protected void check() throws IOException {
     key = parseKey(key);
-    value = value == null ? piped() : value;
-  }
-
-  private Bytes piped() throws IOException {
-    boolean isPiped = terminal().store() == null && !Terminal.isInputTerminal();
-    byte[] input = isPiped ? terminal().in().readAllBytes() : new byte[0];
-    if (input.length == 0) {
-      // An unset script variable, or a failed command before the pipe, also leaves no input.
-      // Storing that would erase the key's value.
-      throw new UsageException(
-          "missing value; use put KEY VALUE, or pipe the value to standard input. For an empty"
-              + " value, use put KEY ''");
+    if (value == null) {
+      if (terminal().store() != null || Terminal.isInputTerminal()) {
+        throw new UsageException(
+            "missing value; use put KEY VALUE, or pipe the value to standard input");
+      }
+      value = Bytes.copyOf(terminal().in().readAllBytes());
+      isInputEmpty = value.isEmpty();
     }
-    return Bytes.copyOf(input);
   }
 
   @Override
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
+    // An unset variable in a script, or a failed command before the pipe, also leaves no input.
+    if (isInputEmpty && keyspace.get(key).filter(old -> !old.value().isEmpty()).isPresent()) {
+      throw new UsageException(
+          "missing value: standard input is empty, and the key has a value; to erase it, use put KEY ''");
+    }
     PutOptions options = ifAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS;
     options = acknowledgement == null ? options : options.acknowledged(acknowledgement);
     Version version = keyspace.put(key, Objects.requireNonNull(value), options.expires(expiry));
