@@ -31,6 +31,7 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyTransport;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,8 @@ final class BlockedCommonPoolProgram {
   private BlockedCommonPoolProgram(Path directory) throws Exception {
     this.directory = directory;
     this.issuer = new Issuer();
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/keys", issuer);
     server.createContext("/" + Bucket.NAME, new Bucket());
     server.start();
