@@ -19,7 +19,6 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
@@ -63,8 +62,7 @@ public final class JsonCodec<T> implements Codec<T> {
   private final JavaType type;
   private final ObjectMapper mapper;
   private final ObjectWriter writer;
-  private final ObjectReader reader;
-  private final ObjectMapper skipping;
+  private final WholeReader<T> reader;
   private final LostProperties lostProperties;
   private final UnfilledCollections unfilled;
   private final SecondTrip secondTrip;
@@ -77,14 +75,15 @@ public final class JsonCodec<T> implements Codec<T> {
   private JsonCodec(JavaType type, Mappers mappers) {
     this.type = type;
     this.mapper = mappers.whole();
-    this.skipping = mappers.skipping();
     this.unfilled = mappers.unfilled();
     this.writer = mapper.writerFor(type);
-    this.reader = mapper.readerFor(type);
     this.lostProperties = new LostProperties(mapper);
+    this.reader = new WholeReader<>(mappers, type, lostProperties, this::tryWrite);
     this.secondTrip =
         new SecondTrip(
-            mapper, type, json -> UnsafeBytes.wrap(writer.writeValueAsBytes(readWhole(json))));
+            mapper,
+            type,
+            json -> UnsafeBytes.wrap(writer.writeValueAsBytes(reader.read(json).value())));
     this.unknownProperties = new UnknownProperties(mapper, writer);
     this.maxLosslessBytes =
         mappers.equals(Mappers.DEFAULT) ? LosslessTypes.maxBytes(type) : LosslessTypes.NONE;
@@ -140,8 +139,8 @@ public final class JsonCodec<T> implements Codec<T> {
    * </ul>
    *
    * <p>Computed getters, setters that normalize, transient fields, and properties that are marked
-   * as ignored or write-only are accepted. A read-only property is stored and read like any other.
-   * A field that Jackson can neither get nor set is not stored.
+   * as ignored or write-only are accepted. A read-only property is read too, unless the class
+   * derives it from the others. A field that Jackson can neither get nor set is not stored.
    *
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it or
    *     read it back, if it has such a property, or if Jackson would read it or a part of it as a
@@ -153,17 +152,17 @@ public final class JsonCodec<T> implements Codec<T> {
     if (isReadable && json.length() <= maxLosslessBytes && LosslessTypes.isReadable(value)) {
       return json;
     }
-    T copy;
+    WholeReader.Result<T> read;
     try {
-      copy = readWhole(json);
+      read = reader.read(json);
     } catch (JacksonException e) {
-      String message =
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
           "a value of type %s could not be read back from JSON; give its classes a @JsonCreator, or its abstract types a @JsonTypeInfo: %s"
-              .formatted(type.toCanonical(), e.getMessage());
-      throw readSkipping(json) != null
-          ? LossyEncoding.refusal(json, message)
-          : KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, unreadable(e));
+              .formatted(type.toCanonical(), e.getMessage()),
+          unreadable(e));
     }
+    T copy = requireWhole(read, json);
     LostSubclasses.check(mapper, value, copy);
     Bytes once = tryWrite(copy);
     Set<String> computed = lostProperties.check(value, copy, json, json.equals(once));
@@ -207,7 +206,7 @@ public final class JsonCodec<T> implements Codec<T> {
   public Bytes rewrite(Bytes stored, UnaryOperator<T> change) {
     T old;
     try {
-      old = readWhole(stored);
+      old = requireWhole(reader.read(stored), stored);
     } catch (JacksonException e) {
       throw unreadable(e);
     }
@@ -305,42 +304,25 @@ public final class JsonCodec<T> implements Codec<T> {
   @Override
   public T decode(Bytes bytes) {
     try {
-      T value = read(reader, bytes);
+      if (maxLosslessBytes != LosslessTypes.NONE) {
+        return reader.readPlain(bytes);
+      }
+      T value = reader.read(bytes).value();
       unfilled.check(mapper, lostProperties, value, bytes);
       return value;
     } catch (JacksonException e) {
-      T rest = readSkipping(bytes);
-      if (rest == null) {
-        throw unreadable(e);
-      }
-      return rest;
+      throw unreadable(e);
     }
   }
 
-  /** Like {@link #decode}, but skips a property only if the class derives it from the others. */
-  private T readWhole(Bytes json) {
-    try {
-      return read(reader, json);
-    } catch (JacksonException e) {
-      T rest = readSkipping(json);
-      if (rest == null || !json.equals(tryWrite(rest))) {
-        throw e;
-      }
-      return rest;
+  private T requireWhole(WholeReader.Result<T> read, Bytes json) {
+    if (read.lost() != null) {
+      throw LossyEncoding.refusal(
+          json,
+          "the read-only property %s of %s would be lost, because Jackson cannot set it from its JSON, or would then spoil another property; give it a type and a format that Jackson can read, or exclude it with @JsonIgnore"
+              .formatted(read.lost(), type.toCanonical()));
     }
-  }
-
-  /** Returns null if the value is unreadable even without its read-only properties. */
-  private @Nullable T readSkipping(Bytes json) {
-    try {
-      return skipping.equals(mapper) ? null : read(skipping.readerFor(type), json);
-    } catch (JacksonException e) {
-      return null;
-    }
-  }
-
-  private T read(ObjectReader from, Bytes json) {
-    return from.readValue(UnsafeBytes.array(json), UnsafeBytes.offset(json), json.length());
+    return read.value();
   }
 
   private static UncheckedIOException unreadable(JacksonException cause) {

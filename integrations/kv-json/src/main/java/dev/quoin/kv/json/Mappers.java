@@ -12,10 +12,13 @@ import tools.jackson.databind.cfg.MapperBuilder;
  * The copies of a mapper with which a codec works. They write the bytes that it writes.
  *
  * @param whole also reads what the mapper writes and would skip or misread
- * @param skipping reads only what the mapper reads. A read-only property may have a type that
- *     Jackson cannot create, and the rest of its row must stay readable
+ * @param skipping skips the read-only properties, as the mapper does
  */
-record Mappers(ObjectMapper whole, ObjectMapper skipping, UnfilledCollections unfilled) {
+record Mappers(
+    ObjectMapper whole,
+    ObjectMapper skipping,
+    ReadOnlyProperties readOnly,
+    UnfilledCollections unfilled) {
   static final Mappers DEFAULT = create(StoredFormat.builder().build());
 
   /** Kept for each mapper, because a new copy would introspect every class again. */
@@ -29,17 +32,20 @@ record Mappers(ObjectMapper whole, ObjectMapper skipping, UnfilledCollections un
   /** For a codec that compares every field with its copy, and has another form to fall back on. */
   static Mappers exact(ObjectMapper mapper) {
     ObjectMapper guarded = guarded(mapper).build();
-    return new Mappers(guarded, guarded, new UnfilledCollections());
+    return new Mappers(guarded, guarded, new ReadOnlyProperties(false), new UnfilledCollections());
   }
 
   private static Mappers create(ObjectMapper mapper) {
+    var readOnly =
+        new ReadOnlyProperties(!mapper.isEnabled(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS));
     UnfilledCollections unfilled = new UnfilledCollections();
     return new Mappers(
         withTimes(mapper)
             .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-            .addModules(new ReadOnlyProperties(), unfilled.module())
+            .addModules(readOnly, unfilled.module())
             .build(),
         withTimes(mapper).build(),
+        readOnly,
         unfilled);
   }
 

@@ -2,9 +2,12 @@ package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.BeanDescription;
@@ -14,6 +17,7 @@ import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
@@ -23,9 +27,50 @@ import tools.jackson.databind.module.SimpleModule;
  * Reads the properties that a class marks as {@code READ_ONLY} or with {@code allowGetters}. The
  * mark keeps HTTP clients from setting them, but the application has set what is stored. A computed
  * getter is still skipped, because Jackson would add the stored elements to its result.
+ *
+ * <p>It remembers those properties for the {@link WholeReader}. To a mapper with Jackson's
+ * defaults, a final field is read-only too.
  */
 final class ReadOnlyProperties extends SimpleModule {
   private static final long serialVersionUID = 1L;
+
+  private final boolean countsFinalFields;
+  private final transient Map<Class<?>, Set<String>> namesByClass = new ConcurrentHashMap<>();
+
+  ReadOnlyProperties(boolean countsFinalFields) {
+    this.countsFinalFields = countsFinalFields;
+  }
+
+  /** Returns whether the mapper has read no class in which it sets a read-only property. */
+  boolean isEmpty() {
+    return namesByClass.isEmpty();
+  }
+
+  /** Returns the read-only properties that the mapper sets in some classes that it has read. */
+  Set<String> namesIn(Set<Class<?>> classes) {
+    Set<String> names = new HashSet<>();
+    classes.forEach(type -> names.addAll(namesByClass.getOrDefault(type, Set.of())));
+    return names;
+  }
+
+  private void remember(BeanDescription bean) {
+    JsonIgnoreProperties.Value listed = readOnlyList(bean.getClassInfo());
+    Set<String> names = new HashSet<>();
+    for (BeanPropertyDefinition property : bean.findProperties()) {
+      AnnotatedMember mutator = property.getMutator();
+      if (mutator != null
+          && (isReadOnly(mutator)
+              || (listed != null && listed.getIgnored().contains(property.getName()))
+              || (countsFinalFields
+                  && mutator instanceof AnnotatedField field
+                  && Modifier.isFinal(field.getModifiers())))) {
+        names.add(property.getName());
+      }
+    }
+    if (!names.isEmpty()) {
+      namesByClass.put(bean.getBeanClass(), names);
+    }
+  }
 
   @Override
   public void setupModule(SetupContext context) {
@@ -80,7 +125,7 @@ final class ReadOnlyProperties extends SimpleModule {
     }
   }
 
-  private static final class WithoutComputed extends ValueDeserializerModifier {
+  private final class WithoutComputed extends ValueDeserializerModifier {
     private static final long serialVersionUID = 1L;
 
     @Override
@@ -88,6 +133,7 @@ final class ReadOnlyProperties extends SimpleModule {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         List<BeanPropertyDefinition> properties) {
+      remember(bean.get());
       Set<String> skipped = unsettable(bean.get());
       return properties.stream()
           .filter(property -> !skipped.contains(property.getName()))

@@ -59,7 +59,7 @@ record SecondTrip(ObjectMapper mapper, JavaType type, UnaryOperator<Bytes> trip)
       String path = Collections.min(wrong);
       throw LossyEncoding.refusal(
           json,
-          "the property %s of %s would change each time that it is read back from JSON; give the class of a map's key a @JsonValue, or make the getter return what the setter or constructor accepts"
+          "the property %s of %s would change each time that it is read back from JSON; keep setters and constructors from changing it again, or, if it is the key of a map, give its class a @JsonValue"
               .formatted(
                   path.isEmpty()
                       ? "/"

@@ -20,7 +20,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -247,6 +246,83 @@ class ReadBackTest {
     }
   }
 
+  static class Bill {
+    @JsonProperty(access = READ_ONLY)
+    public long total;
+
+    private List<Long> prices = List.of();
+
+    public List<Long> getPrices() {
+      return prices;
+    }
+
+    public void setPrices(List<Long> prices) {
+      this.prices = prices;
+      prices.forEach(price -> total += price);
+    }
+
+    public long getAgeNanos() {
+      return System.nanoTime();
+    }
+  }
+
+  static class Person {
+    public String first = "Mary Ann";
+    public String last = "Lee";
+
+    @JsonProperty(access = READ_ONLY)
+    public String getName() {
+      return first + " " + last;
+    }
+
+    public void setName(String name) {
+      first = name.substring(0, name.indexOf(' '));
+      last = name.substring(name.indexOf(' ') + 1);
+    }
+  }
+
+  static class Ticket {
+    @JsonProperty(access = READ_ONLY)
+    public List<String> history = new ArrayList<>();
+
+    public void setState(String state) {
+      history.add(state);
+    }
+
+    public String getState() {
+      return history.getLast();
+    }
+  }
+
+  record Ledger(List<Order> orders) {}
+
+  @ParameterizedTest
+  @FieldSource("MAPPERS")
+  void readOnlyPropertyThatTheClassDerivesIsNotSet(ObjectMapper mapper) {
+    Codec<Bill> bills = JsonCodec.of(Bill.class, mapper);
+    Bill bill = new Bill();
+    bill.setPrices(List.of(4L, 6L));
+    assertThat(bills.decode(bills.encode(bill)).total).isEqualTo(10);
+    Bytes totalFirst = utf8("{\"total\":10,\"prices\":[4,6]}");
+    assertThat(bills.decode(bills.rewrite(totalFirst, same -> same)).total).isEqualTo(10);
+
+    Bytes historyFirst = utf8("{\"history\":[\"new\"],\"state\":\"new\"}");
+    assertThat(JsonCodec.of(Ticket.class, mapper).decode(historyFirst).history)
+        .containsExactly("new");
+
+    Codec<Person> people = JsonCodec.of(Person.class, mapper);
+    Bytes nameLast = utf8("{\"first\":\"Mary Ann\",\"last\":\"Lee\",\"name\":\"Mary Ann Lee\"}");
+    assertThat(people.decode(nameLast).first).isEqualTo("Mary Ann");
+    assertThat(people.decode(people.encode(new Person())).first).isEqualTo("Mary Ann");
+  }
+
+  @Test
+  void readOnlyPropertyIsReadBesideAnUnknownOne() {
+    Bytes stored = utf8("{\"orders\":[{\"state\":\"open\",\"cents\":5,\"added\":1}]}");
+    assertThat(JsonCodec.of(Ledger.class).decode(stored).orders())
+        .containsExactly(new Order("open", 5));
+  }
+
   record Times(
       @JsonFormat(shape = NUMBER_INT) Instant instant,
       @JsonFormat(shape = NUMBER_INT) List<Instant> list,
@@ -395,7 +471,7 @@ class ReadBackTest {
     Bytes stored = utf8("{\"name\":\"bob\",\"authority\":{\"role\":\"admin\"}}");
     assertThat(codec.decode(stored).name).isEqualTo("bob");
     assertThatThrownBy(() -> codec.rewrite(stored, same -> same))
-        .isInstanceOf(UncheckedIOException.class)
+        .isInstanceOf(KvException.class)
         .hasMessageContaining("authority");
   }
 
