@@ -64,7 +64,6 @@ public final class JsonCodec<T> implements Codec<T> {
   private final ObjectWriter writer;
   private final WholeReader<T> reader;
   private final LostProperties lostProperties;
-  private final UnfilledCollections unfilled;
   private final SecondTrip secondTrip;
   private final UnknownProperties unknownProperties;
   private final int maxLosslessBytes;
@@ -75,7 +74,6 @@ public final class JsonCodec<T> implements Codec<T> {
   private JsonCodec(JavaType type, Mappers mappers) {
     this.type = type;
     this.mapper = mappers.whole();
-    this.unfilled = mappers.unfilled();
     this.writer = mapper.writerFor(type);
     this.lostProperties = new LostProperties(mapper);
     this.reader = new WholeReader<>(mappers, type, lostProperties, this::tryWrite);
@@ -210,7 +208,7 @@ public final class JsonCodec<T> implements Codec<T> {
     } catch (JacksonException e) {
       throw unreadable(e);
     }
-    unfilled.check(mapper, lostProperties, old, stored);
+    reader.requireFilled(old, stored);
     if (stored.equals(tryWrite(old)) || !unknownProperties.isJson()) {
       return encode(change.apply(old));
     }
@@ -304,11 +302,8 @@ public final class JsonCodec<T> implements Codec<T> {
   @Override
   public T decode(Bytes bytes) {
     try {
-      if (maxLosslessBytes != LosslessTypes.NONE) {
-        return reader.readPlain(bytes);
-      }
       T value = reader.read(bytes).value();
-      unfilled.check(mapper, lostProperties, value, bytes);
+      reader.requireFilled(value, bytes);
       return value;
     } catch (JacksonException e) {
       throw unreadable(e);

@@ -53,7 +53,8 @@ final class ReadOnlyProperties extends SimpleModule {
     return names;
   }
 
-  private void remember(BeanDescription bean) {
+  /** Returns whether the mapper sets a read-only property of a class. */
+  private boolean remember(BeanDescription bean) {
     JsonIgnoreProperties.Value listed = readOnlyList(bean.getClassInfo());
     Set<String> names = new HashSet<>();
     for (BeanPropertyDefinition property : bean.findProperties()) {
@@ -70,6 +71,7 @@ final class ReadOnlyProperties extends SimpleModule {
     if (!names.isEmpty()) {
       namesByClass.put(bean.getBeanClass(), names);
     }
+    return !names.isEmpty();
   }
 
   @Override
@@ -133,7 +135,6 @@ final class ReadOnlyProperties extends SimpleModule {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         List<BeanPropertyDefinition> properties) {
-      remember(bean.get());
       Set<String> skipped = unsettable(bean.get());
       return properties.stream()
           .filter(property -> !skipped.contains(property.getName()))
@@ -146,6 +147,9 @@ final class ReadOnlyProperties extends SimpleModule {
         BeanDescription.Supplier bean,
         BeanDeserializerBuilder builder) {
       unsettable(bean.get()).forEach(builder::addIgnorable);
+      if (remember(bean.get())) {
+        Sighting.expect(builder);
+      }
       return builder;
     }
   }

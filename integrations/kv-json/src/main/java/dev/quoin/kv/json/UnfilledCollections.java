@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +15,7 @@ import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
@@ -35,16 +35,18 @@ final class UnfilledCollections {
         .setDeserializerModifier(
             new ValueDeserializerModifier() {
               @Override
-              public List<BeanPropertyDefinition> updateProperties(
+              public BeanDeserializerBuilder updateBuilder(
                   DeserializationConfig config,
                   BeanDescription.Supplier bean,
-                  List<BeanPropertyDefinition> properties) {
+                  BeanDeserializerBuilder builder) {
                 if (!config.isEnabled(MapperFeature.USE_GETTERS_AS_SETTERS)
                     && !bean.isRecordType()
-                    && properties.stream().anyMatch(each -> mayBeUnfilled(bean.get(), each))) {
+                    && bean.get().findProperties().stream()
+                        .anyMatch(each -> mayBeUnfilled(bean.get(), each))) {
                   suspects.add(bean.getBeanClass());
+                  Sighting.expect(builder);
                 }
-                return properties;
+                return builder;
               }
             });
   }

@@ -35,6 +35,7 @@ final class WholeReader<T> {
 
   private final Mappers mappers;
   private final JavaType type;
+  private final Sighting sighting = new Sighting();
   private final ObjectReader whole;
   private final LostProperties classes;
   private final Function<T, @Nullable Bytes> write;
@@ -44,14 +45,16 @@ final class WholeReader<T> {
       Mappers mappers, JavaType type, LostProperties classes, Function<T, @Nullable Bytes> write) {
     this.mappers = mappers;
     this.type = type;
-    this.whole = mappers.whole().readerFor(type);
+    this.whole = sighting.observe(mappers.whole().readerFor(type));
     this.classes = classes;
     this.write = write;
   }
 
-  /** Reads a type that is known to have no read-only property. */
-  T readPlain(Bytes json) {
-    return read(whole, json);
+  /** Throws if a value that was read from JSON lacks a collection that the mapper cannot fill. */
+  void requireFilled(T value, Bytes json) {
+    if (sighting.hasOccurred()) {
+      mappers.unfilled().check(mappers.whole(), classes, value, json);
+    }
   }
 
   Result<T> read(Bytes json) {
@@ -66,7 +69,7 @@ final class WholeReader<T> {
       return skipped(without, missing(json, write.apply(without)));
     }
     ReadOnlyProperties readOnly = mappers.readOnly();
-    if (readOnly.isEmpty() || readOnly.namesIn(classes.objectsIn(with).keySet()).isEmpty()) {
+    if (!sighting.hasOccurred() || readOnly.namesIn(classes.objectsIn(with).keySet()).isEmpty()) {
       return new Result<>(with, null);
     }
     Bytes written = write.apply(with);
