@@ -21,7 +21,7 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
       return keys.encode(Objects.requireNonNull(key, "key"));
     } catch (KvException e) {
       if (e.getCause() instanceof LossyEncoding lossy) {
-        return lossy.bytes();
+        return Bytes.copyOf(lossy.bytes());
       }
       throw e;
     }

@@ -312,12 +312,18 @@ public final class JsonCodec<T> implements Codec<T> {
 
   private T requireWhole(WholeReader.Result<T> read, Bytes json) {
     if (read.lost() != null) {
-      throw LossyEncoding.refusal(
+      throw lossy(
           json,
           "the read-only property %s of %s would be lost, because Jackson cannot set it from its JSON, or would then spoil another property; give it a type and a format that Jackson can read, or exclude it with @JsonIgnore"
               .formatted(read.lost(), type.toCanonical()));
     }
     return read.value();
+  }
+
+  /** Returns the refusal of a value that can still serve as a key. */
+  static KvException lossy(Bytes json, String message) {
+    return KvException.notApplied(
+        ErrorCode.INVALID_ARGUMENT, message, new LossyEncoding(json.toByteArray()));
   }
 
   private static UncheckedIOException unreadable(JacksonException cause) {

@@ -3,7 +3,6 @@ package dev.quoin.kv.json;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.api.internal.LossyEncoding;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,7 +87,7 @@ final class LostProperties {
       Class<?> type, List<Object> originals, List<Object> copies, Bytes json) {
     for (AnnotatedField field : shapeOf(type).unwritten) {
       if (!contents(field, originals).equals(contents(field, copies))) {
-        throw LossyEncoding.refusal(
+        throw JsonCodec.lossy(
             json,
             "the field %s of %s would not be stored, because Jackson can only set it; add a getter, put @JsonProperty on the field, or exclude it with transient or @JsonIgnore"
                 .formatted(field.getName(), type.getName()));
@@ -122,7 +121,7 @@ final class LostProperties {
                 .formatted(name, type.getName());
         // No release has accepted a key with any other such property.
         throw shape.readOnly.contains(name)
-            ? LossyEncoding.refusal(json, message)
+            ? JsonCodec.lossy(json, message)
             : KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message);
       }
     });

@@ -2,7 +2,6 @@ package dev.quoin.kv.json;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.api.internal.LossyEncoding;
 import java.util.Collections;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -38,7 +37,7 @@ record SecondTrip(ObjectMapper mapper, JavaType type, UnaryOperator<Bytes> trip)
     try {
       twice = trip.apply(once);
     } catch (JacksonException e) {
-      throw LossyEncoding.refusal(
+      throw JsonCodec.lossy(
           json,
           "a value of type %s would be unreadable after an update; make its getters return what its setters or constructor accept: %s"
               .formatted(type.toCanonical(), e.getMessage()));
@@ -57,7 +56,7 @@ record SecondTrip(ObjectMapper mapper, JavaType type, UnaryOperator<Bytes> trip)
     }
     if (!wrong.isEmpty()) {
       String path = Collections.min(wrong);
-      throw LossyEncoding.refusal(
+      throw JsonCodec.lossy(
           json,
           "the property %s of %s would change each time that it is read back from JSON; keep setters and constructors from changing it again, or, if it is the key of a map, give its class a @JsonValue"
               .formatted(

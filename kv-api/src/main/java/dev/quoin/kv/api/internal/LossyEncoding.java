@@ -1,9 +1,5 @@
 package dev.quoin.kv.api.internal;
 
-import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
-
 /**
  * The cause of a codec's refusal of an object that it can encode, but would not read back whole. As
  * a key, such an object finds its entry by these bytes alone, so a typed keyspace still uses them.
@@ -11,19 +7,16 @@ import dev.quoin.kv.KvException;
 public final class LossyEncoding extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final transient Bytes bytes;
+  private final byte[] bytes;
 
-  private LossyEncoding(Bytes bytes) {
+  /** Takes ownership of the array. */
+  public LossyEncoding(byte[] bytes) {
     super("the encoding loses data", null, false, false);
     this.bytes = bytes;
   }
 
-  /** Returns a failure with {@code INVALID_ARGUMENT} that has this cause. */
-  public static KvException refusal(Bytes bytes, String message) {
-    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, new LossyEncoding(bytes));
-  }
-
-  public Bytes bytes() {
+  /** Returns the encoding, which the caller must not modify. */
+  public byte[] bytes() {
     return bytes;
   }
 }
