@@ -105,6 +105,8 @@
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
     <!-- Replaces quoin.test.jit in modules that need C2. It enables C2 outside the everyday tests. -->
     <quoin.test.c2>-XX:TieredStopAtLevel=1</quoin.test.c2>
+    <!-- Few applications let Netty use Unsafe, but the kv command does, and so do the integration tests. -->
+    <quoin.test.unsafe/>
     <!-- Further flags for the JVMs of tests, from the command line. -->
     <quoin.test.flags/>
     <!-- Seconds until a module's test JVM is killed. -Dsurefire.timeout=0 lifts the limit. -->
@@ -117,13 +119,16 @@
     <!-- Filled by JaCoCo in the profile "full". -->
     <argLine/>
 
-    <!-- The everyday tests. "simulation", "integration", "full" and "named-tests" select others. -->
-    <excludedGroups>simulation,integration,campaign</excludedGroups>
+    <!-- The everyday tests. "extended", "simulation", "integration", "full" and "named-tests" select others. -->
+    <groups/>
+    <excludedGroups>extended,simulation,integration,campaign</excludedGroups>
     <quoin.tck.scale>0.2</quoin.tck.scale>
     <!-- If this is empty, each random test takes a fresh seed. -->
     <quoin.tck.seed>1</quoin.tck.seed>
     <!-- Seconds that a test waits for a condition. The kits derive their limits on real time from it. -->
     <quoin.tck.patience>120</quoin.tck.patience>
+    <!-- For the extended tests that a POM selects instead of a tag. -->
+    <quoin.extended.skip>true</quoin.extended.skip>
     <!-- For the integration tests that a POM selects instead of a tag. -->
     <quoin.integration.skip>true</quoin.integration.skip>
 
@@ -830,7 +835,7 @@
           <configuration>
             <!-- Tests run on the class path, also where the module has a module-info. -->
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} -ea -Dquoin.tck.patience=${quoin.tck.patience} -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+            <argLine>@{argLine} -ea -Dquoin.tck.patience=${quoin.tck.patience} -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} --enable-native-access=ALL-UNNAMED ${quoin.test.unsafe}</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Tck.java</include>
@@ -1224,6 +1229,16 @@
       </build>
     </profile>
     <profile>
+      <!-- What CI runs beside the everyday tests: those tagged "extended" or "simulation". -->
+      <id>extended</id>
+      <properties>
+        <groups>extended,simulation</groups>
+        <excludedGroups>integration,campaign</excludedGroups>
+        <quoin.extended.skip>false</quoin.extended.skip>
+      </properties>
+    </profile>
+
+    <profile>
       <!-- The tests tagged "simulation", instead of the everyday tests. -->
       <id>simulation</id>
       <properties>
@@ -1242,13 +1257,14 @@
         <groups>integration</groups>
         <excludedGroups>campaign</excludedGroups>
         <quoin.test.c2/>
+        <quoin.test.unsafe>--sun-misc-unsafe-memory-access=allow</quoin.test.unsafe>
         <quoin.tck.patience>30</quoin.tck.patience>
         <quoin.archives.skip>false</quoin.archives.skip>
         <quoin.integration.skip>false</quoin.integration.skip>
       </properties>
     </profile>
     <profile>
-      <!-- All four tiers, with fresh seeds, all rounds of random tests and the coverage floors. -->
+      <!-- All tiers, with fresh seeds, all rounds of random tests and the coverage floors. -->
       <id>full</id>
       <modules>
         <module>tools/kv-architecture/spring</module>
@@ -1262,7 +1278,9 @@
         <excludedGroups/>
         <quoin.tck.scale>1</quoin.tck.scale>
         <quoin.tck.seed/>
+        <quoin.extended.skip>false</quoin.extended.skip>
         <quoin.test.c2/>
+        <quoin.test.unsafe>--sun-misc-unsafe-memory-access=allow</quoin.test.unsafe>
         <quoin.tck.patience>30</quoin.tck.patience>
         <quoin.archives.skip>false</quoin.archives.skip>
         <quoin.integration.skip>false</quoin.integration.skip>
@@ -1292,7 +1310,9 @@
         <excludedGroups/>
         <quoin.tck.scale>1</quoin.tck.scale>
         <quoin.tck.seed/>
+        <quoin.extended.skip>false</quoin.extended.skip>
         <quoin.test.c2/>
+        <quoin.test.unsafe>--sun-misc-unsafe-memory-access=allow</quoin.test.unsafe>
         <quoin.tck.patience>30</quoin.tck.patience>
         <quoin.archives.skip>false</quoin.archives.skip>
         <quoin.integration.skip>false</quoin.integration.skip>

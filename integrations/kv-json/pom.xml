@@ -18,6 +18,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.json</quoin.module.name>
+    <!-- The tests that also run on Spring Boot's Jackson. -->
+    <quoin.json.groups>${groups}</quoin.json.groups>
   </properties>
 
   <dependencies>
@@ -69,6 +71,8 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skipTests>${quoin.extended.skip}</skipTests>
+              <groups>${quoin.json.groups}</groups>
               <reportNameSuffix>jackson-of-spring-boot</reportNameSuffix>
               <systemPropertyVariables>
                 <quoin.jackson.version>${spring-boot.jackson.version}</quoin.jackson.version>
@@ -93,4 +97,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>extended</id>
+      <properties>
+        <quoin.json.groups>none() | any()</quoin.json.groups>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class ArchiveTest extends BackupFixture {
   private static final BackupSchedule DAILY =
       new BackupSchedule(

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores, listings and pruning of a location with damaged files. */
+@Tag("extended")
 final class DamagedLocationTest extends BackupFixture {
   private static final Retention NEWEST = new Retention(1, 0, 0, 0, Duration.ZERO);
 

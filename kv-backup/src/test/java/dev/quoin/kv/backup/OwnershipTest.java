@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Several stores or nodes with one location, and what each reports. */
+@Tag("extended")
 final class OwnershipTest extends BackupFixture {
   private static final BackupSchedule DAILY =
       new BackupSchedule(

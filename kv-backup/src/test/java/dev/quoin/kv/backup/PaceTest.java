@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * Tests backups of live data beside appends that never stop, to a table in the middle of a
  * keyspace. Time passes only while the backup pauses or writes a file.
  */
+@Tag("extended")
 class PaceTest extends BackupFixture {
   private static final int MIB = 1 << 20;
   private static final int EVENT_BYTES = 16 << 10;

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * responses. No increment may be lost or applied twice, and no sequential read may return an older
  * value than the client has seen.
  */
+@Tag("extended")
 class ClusterChaosTest {
   private static final int ROUNDS = Seeds.rounds(100);
   private static final int COUNTERS = 12;

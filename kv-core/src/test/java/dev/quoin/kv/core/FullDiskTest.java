@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A full disk rejects puts, but reads and deletes work, even deletes that need a session record.
  */
+@Tag("extended")
 class FullDiskTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Request EXPIRE =

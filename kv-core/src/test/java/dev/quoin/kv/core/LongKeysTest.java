@@ -13,10 +13,12 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The setting for long keys, and the steps whose size depends on the length of the keys. */
+@Tag("extended")
 class LongKeysTest {
   private static final EmbeddedOptions LONG = EmbeddedOptions.defaults().keyLimitBytes(4096);
 

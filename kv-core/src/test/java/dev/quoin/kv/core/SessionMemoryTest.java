@@ -17,10 +17,12 @@ import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The sessions of a standalone node stay within their share of the memory budget. */
+@Tag("extended")
 class SessionMemoryTest {
   private static final Request JOB =
       new Request.Transact(

@@ -29,12 +29,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scans in a transaction that has written to their range. A client runs the same code. */
+@Tag("extended")
 class TransactionScansTest {
   private static final String JOBS = "jobs";
   private static final Bytes VALUE = utf8("1");

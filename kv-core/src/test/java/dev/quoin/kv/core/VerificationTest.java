@@ -17,10 +17,12 @@ import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests corruption that the engine does not detect itself. */
+@Tag("extended")
 class VerificationTest {
   @TempDir Path directory;
 

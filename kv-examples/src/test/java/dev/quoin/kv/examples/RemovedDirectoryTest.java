@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each engine, and the log, stops acknowledging writes once its directory is gone. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "open files cannot be deleted")
+@Tag("extended")
 class RemovedDirectoryTest {
   @TempDir Path scratch;
 

@@ -9,8 +9,10 @@ import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class TicketOfficeTest {
   private static final int TICKETS = 5;
 

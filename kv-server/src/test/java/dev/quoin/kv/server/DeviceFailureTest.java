@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sync that fails stops the node. */
+@Tag("extended")
 class DeviceFailureTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("extended")
 class NodeCertificatesTest {
   private final Instant start = Instant.now().truncatedTo(SECONDS);
   private final FakeClock clock = new FakeClock();

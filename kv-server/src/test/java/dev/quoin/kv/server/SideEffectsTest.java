@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends every type of request as users with few rights. After each, the catalog and the entries may
  * differ only within those rights, and the audit log must agree with the difference.
  */
+@Tag("extended")
 final class SideEffectsTest {
   private static final Map<String, String> ROLES =
       Map.of(

@@ -21,12 +21,14 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryRemovedListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every kind of removal works on a full disk. */
+@Tag("extended")
 final class FullCacheTest {
   private final QuoinCachingProvider provider = new QuoinCachingProvider();
   private final QuoinCachingProvider otherProcess = new QuoinCachingProvider();

@@ -40,12 +40,14 @@ import org.hibernate.cfg.Configuration;
 import org.hibernate.integrator.spi.Integrator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs releases of a Hibernate application on one database and one store. */
+@Tag("extended")
 final class HibernateTest {
   /** The edits of the entity's source that releases make. */
   private static final Map<String, List<String>> CHANGES =

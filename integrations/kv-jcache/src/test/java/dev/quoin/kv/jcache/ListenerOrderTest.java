@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The events of this process and of others reach a listener in the order of each key. */
+@Tag("extended")
 final class ListenerOrderTest {
   /** Passes the key and the new value to an action, or -1 for a removal. */
   private record Listener(BiConsumer<String, Integer> action)

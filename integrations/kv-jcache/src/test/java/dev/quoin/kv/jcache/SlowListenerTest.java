@@ -27,8 +27,10 @@ import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class SlowListenerTest {
   private static final long BUDGET_BYTES = 16 << 20;
   private static final int EVENT_BYTES = 100_000;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.TimeZone;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import tools.jackson.databind.json.JsonMapper;
@@ -19,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Reads the rows and cache entries that preview 14 wrote, and writes them again. Each line of the
  * samples holds the name of a class in {@link Rows}, and the JSON of one of its values.
  */
+@Tag("extended")
 final class ReleasedValuesTest {
   private static final TimeZone LOCAL = TimeZone.getDefault();
 

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
@@ -46,6 +47,7 @@ import tools.jackson.databind.type.TypeFactory;
  * repeated, and must give the same result within a number of steps that follows from the row's
  * size.
  */
+@Tag("extended")
 class RewriteSearchTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();

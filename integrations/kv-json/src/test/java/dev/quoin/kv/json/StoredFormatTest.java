@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -34,6 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Compares the codec with Jackson 2, configured as in preview 14. The build runs this on our
  * Jackson 3 and on Spring Boot's.
  */
+@Tag("extended")
 final class StoredFormatTest {
   private static final ObjectMapper JACKSON_2 =
       JsonMapper.builder()

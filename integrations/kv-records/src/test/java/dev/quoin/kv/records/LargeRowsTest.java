@@ -17,9 +17,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A table whose first 400 rows are small, and whose last 150 take 45 MB. */
+@Tag("extended")
 class LargeRowsTest {
   private static final long SMALL = 400;
   private static final long ROWS = 550;

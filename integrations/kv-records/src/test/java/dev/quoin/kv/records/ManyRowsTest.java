@@ -27,12 +27,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The calls that write, count and delete any number of rows. */
 @SuppressWarnings("StreamToIterable") // the guide teaches this for a lazy import
+@Tag("extended")
 class ManyRowsTest {
   record CustomerAndNumber(String customer, long number) {}
 

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the requests, log entries and written keys of each call with {@code budgets.txt}. */
+@Tag("extended")
 class RecordCostTest {
   private final List<String> measured = new ArrayList<>();
 

@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A record store in an application's own simulation. */
+@Tag("extended")
 class SimulatedStoreTest {
   private static final Index<String, String> BY_NAME = Index.unique("name", String.class, it -> it);
 

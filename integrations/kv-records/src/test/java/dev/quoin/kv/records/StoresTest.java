@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same program on each kind of store, and on a restored backup. */
+@Tag("extended")
 class StoresTest {
   @TempDir Path directory;
 

@@ -13,9 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A unique index beside the notes of an old version, while no background work runs. */
+@Tag("extended")
 class UniquenessTest {
   private Kv kv;
   private Table<Long, Order> old;

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * connections, rejects calls and executes some late. With sessions, no increment is lost or applied
  * twice. Without them, every increment with an unknown outcome is reported as in doubt.
  */
+@Tag("extended")
 class ExactlyOnceTest {
   private static final int ROUNDS = Seeds.rounds(5);
   private static final int WORKERS = 30;

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dquoin.tck.scale} lengthens the search. A failure names the seed that repeats it
  * first.
  */
+@Tag("extended")
 class StateMachinesTest {
   private static final int MAX_EXTRA_SEEDS = 5_000;
   private static final int SMALL_LOGS_PER_SEED = 10;

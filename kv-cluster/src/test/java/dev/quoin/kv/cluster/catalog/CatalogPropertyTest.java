@@ -31,9 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applies random commands to two catalogs, one of which often restarts from a snapshot. */
+@Tag("extended")
 class CatalogPropertyTest {
   private final long seed = Seeds.next("catalog commands");
   private final SplittableRandom random = new SplittableRandom(seed);

@@ -35,10 +35,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many threads of one lease wait for the same lock or semaphore. */
+@Tag("extended")
 class LongQueueTest {
   @TempDir private Path directory;
   private LeaseFixture fixture;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins with keys from a URL. The clock moves only when a test moves it. */
+@Tag("extended")
 class FetchedKeysTest {
   private static final String CART = "system:serviceaccount:shop:cart.v2";
   private static final Duration REFRESH = Duration.ofMinutes(5);

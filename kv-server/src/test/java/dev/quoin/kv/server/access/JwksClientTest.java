@@ -21,11 +21,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.OctJwkGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("extended")
 class JwksClientTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -11,9 +11,11 @@ import dev.quoin.kv.storage.mmap.MmapOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 final class LastAdministratorTest {
   @Test
   void noChangeOfUsersOrRolesLeavesTheStoreWithoutAnAdministrator(@TempDir Path directory) {

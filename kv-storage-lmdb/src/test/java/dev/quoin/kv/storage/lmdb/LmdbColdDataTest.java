@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what calls read from the disk when the store's file is not in memory. */
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class LmdbColdDataTest {
   private static final int KEYS = 3_000;
   private static final int VALUE_BYTES = 4 << 10;

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Background compaction must leave CPUs and threads to the requests. */
+@Tag("extended")
 class BackgroundCompactionTest implements StorageListener {
   private final MmapEngineFactory factory = new MmapEngineFactory();
   private final VirtualTime time = new VirtualTime(1);

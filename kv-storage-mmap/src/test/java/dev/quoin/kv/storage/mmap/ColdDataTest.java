@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts what calls read from the disk when the store's files are not in memory. */
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class ColdDataTest {
   private static final int KEYS = 6_000;
   private static final int VALUE_BYTES = 4 << 10;

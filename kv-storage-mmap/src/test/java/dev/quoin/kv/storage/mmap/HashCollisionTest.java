@@ -31,9 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses keys whose hashes collide, so that puts displace each other's index entries. */
+@Tag("extended")
 class HashCollisionTest {
 
   private static final long SEED = 42;

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The engine counts the versions of its trees that readers pin, and ends those that do not fit. */
+@Tag("extended")
 class OldVersionsTest {
   private static final int KEYS = 60_000;
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of several keys and short scans see one moment without merging the queued writes. */
+@Tag("extended")
 class ReadsBesideWritesTest {
   private static final int KEYS = 40_000;
 

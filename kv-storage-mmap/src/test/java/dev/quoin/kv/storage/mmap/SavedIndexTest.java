@@ -36,11 +36,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the index file that an open engine saves, and the recovery that starts from it. */
+@Tag("extended")
 class SavedIndexTest {
   private static final Path INDEX = HOME.resolve(IndexFile.NAME);
   private static final Duration SAVE_TIME = Duration.ofMillis(1_100);

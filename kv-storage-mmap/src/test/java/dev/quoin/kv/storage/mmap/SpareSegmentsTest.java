@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The engine reuses the files of compacted segments, but never one that a reader still needs. */
+@Tag("extended")
 class SpareSegmentsTest {
   private static final int KEYS = 300;
 

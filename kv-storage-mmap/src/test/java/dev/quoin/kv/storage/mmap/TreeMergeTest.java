@@ -22,11 +22,13 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the tree with a sorted map, using keys that stress prefix compression and key heads. */
+@Tag("extended")
 class TreeMergeTest {
   @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
   enum Kind {

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.storage.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How much a get reads if a file's index or filter is large for the cache. */
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class RocksBytesReadTest {
   private static final int KEYS = 4_000;
   private static final int GETS = 100;

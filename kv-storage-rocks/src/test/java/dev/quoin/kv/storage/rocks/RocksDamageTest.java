@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged files must be reported, and must never yield a wrong value. */
+@Tag("extended")
 class RocksDamageTest {
   private static final int ENTRIES = 500;
 

@@ -27,10 +27,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens copies of a running store whose write-ahead log is torn or damaged. */
+@Tag("extended")
 class RocksTornLogTest {
   private static final int SYNCED = 20;
   private static final int ALL = 2000;

@@ -13,11 +13,13 @@ import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.core.meta.KeyspaceRecords;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the {@link Rules} on the main classes of all modules. */
+@Tag("extended")
 final class ArchitectureTest {
   private final JavaClasses classes = MainClasses.ALL;
 

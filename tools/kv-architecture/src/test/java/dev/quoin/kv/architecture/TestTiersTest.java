@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.objectweb.asm.Type;
 
 /** Keeps child processes and real-time clusters out of the tests that CI runs for each change. */
+@Tag("extended")
 final class TestTiersTest {
   /** The everyday tests that may start them, as a class or as {@code Class.method}. */
   private static final Set<String> ALLOWED =

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that stores written by earlier builds open with all their data and accept writes. */
 @Tag("compatibility")
+@Tag("extended")
 final class ReleasedStoresTest {
   private static final Release RELEASE = Release.FIRST;
   private static final Capacity CAPACITY = Capacity.ofEntries(100_000);

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs whole simulated clusters under random faults. */
+@Tag("extended")
 class SimulationTest {
   private static final Duration LENGTH = Duration.ofSeconds(5);
 

@@ -4,6 +4,7 @@ import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The conformance kit for {@link dev.quoin.kv.spi.storage.StorageEngine}. To test an engine,
@@ -61,6 +62,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Tables extends TableTck {
     Tables() {
       super(subject());
@@ -89,6 +91,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Limits extends LimitsTck {
     Limits() {
       super(subject());
@@ -96,6 +99,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Durabilities extends DurabilityTck {
     Durabilities() {
       super(subject());
@@ -103,6 +107,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Checkpoints extends CheckpointTck {
     Checkpoints() {
       super(subject());
@@ -110,6 +115,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Maintenance extends MaintenanceTck {
     Maintenance() {
       super(subject());
@@ -124,6 +130,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class ClosingRace extends ClosingRaceTck {
     ClosingRace() {
       super(subject());
@@ -131,6 +138,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Directories extends DirectoryTck {
     Directories() {
       super(subject());
@@ -138,6 +146,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Interrupts extends InterruptTck {
     Interrupts() {
       super(subject());
@@ -145,6 +154,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Concurrency extends ConcurrencyTck {
     Concurrency() {
       super(subject());
@@ -152,6 +162,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("extended")
   class Model extends ModelTck {
     Model() {
       super(subject());

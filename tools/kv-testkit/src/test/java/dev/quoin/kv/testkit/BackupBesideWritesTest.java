@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the backup of an embedded store whose entries are overwritten meanwhile. */
+@Tag("extended")
 class BackupBesideWritesTest {
   private static final int KEYS = 100;
   private static final int OVERWRITES = 1_000;

@@ -12,8 +12,10 @@ import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class ExpiryAndCountersTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests error and malformed responses, which a scripted HTTP server sends. */
+@Tag("extended")
 class ResponsesTest {
   private HttpServer server;
   private BackupTarget target;

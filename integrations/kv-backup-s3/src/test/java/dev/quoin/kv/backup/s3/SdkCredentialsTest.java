@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the AWS SDK's providers against a loopback server that acts as STS, pod agent and S3. */
 @Isolated("the SDK is configured through system properties")
+@Tag("extended")
 class SdkCredentialsTest {
   private static final String STS_RESPONSE =
       """

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * No read may be older than what its client has seen, and listeners must get each key's events in
  * order.
  */
+@Tag("extended")
 class TwoClientSearchTest {
   private static final Set<Capability> CAPABILITIES =
       EnumSet.complementOf(EnumSet.of(Capability.CONTROL, Capability.LONG_KEYS));

@@ -28,12 +28,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A replica applies, and can reopen after, the largest log entries that any release has proposed.
  */
+@Tag("extended")
 class LargeEntriesTest {
   private static final Bytes KEY = utf8("key");
   private static final TransactionId ID = new TransactionId(Long.MAX_VALUE, 1);

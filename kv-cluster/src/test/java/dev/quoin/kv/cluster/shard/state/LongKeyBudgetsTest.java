@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * With keys of 4 KiB, each log entry of a shard that is being split fits the smallest engine batch.
  */
+@Tag("extended")
 class LongKeyBudgetsTest {
   private static final int KEYSPACE = 7;
 

@@ -49,10 +49,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The node's side of the Multiplex stream, as a client in another language sees it. */
+@Tag("extended")
 final class MultiplexStreamTest {
   private static final int LIMIT = 2 << 20;
   private static final int VALUE = 100_000;

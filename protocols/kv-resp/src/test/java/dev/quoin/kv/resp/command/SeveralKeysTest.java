@@ -33,12 +33,14 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests multi-step commands on several keys, and their order within a pipeline. */
+@Tag("extended")
 final class SeveralKeysTest {
   /** More requests than any of these commands needs. */
   private static final int MAX_STEPS = 8;

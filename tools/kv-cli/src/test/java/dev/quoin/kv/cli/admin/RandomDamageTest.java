@@ -44,6 +44,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Damages random mmap stores, then reads, verifies and salvages them. {@code -Dquoin.tck.rounds}
  * sets the number of stores for each kind of damage.
  */
+@Tag("extended")
 class RandomDamageTest {
   private static final Path HOME = Path.of("/disk/store");
   private static final Path SAVED = Path.of("/disk/saved");

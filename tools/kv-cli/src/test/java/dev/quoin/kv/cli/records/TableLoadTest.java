@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loads dumps of a table with a unique index, whose rows fill several chunks. */
+@Tag("extended")
 class TableLoadTest {
   private static final int ROWS = 1_200;
   private static final Index<String, String> MAIL = Index.unique("mail", String.class, it -> it);

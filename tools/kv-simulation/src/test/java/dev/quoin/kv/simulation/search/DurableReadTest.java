@@ -17,10 +17,12 @@ import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction with one read needs no commit, but must not report what a power loss can take. */
+@Tag("extended")
 final class DurableReadTest {
   private final AtomicInteger syncs = new AtomicInteger();
 

@@ -5,6 +5,7 @@ import dev.quoin.kv.Kv;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The conformance kit for {@link Kv}, {@link dev.quoin.kv.Keyspace} and {@link
@@ -116,6 +117,7 @@ public abstract class KvTck {
   }
 
   @Nested
+  @Tag("extended")
   class Model extends ModelSuite {
     Model() {
       super(KvTck.this);

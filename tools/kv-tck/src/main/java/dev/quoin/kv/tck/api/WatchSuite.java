@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests watches. Skipped if the store does not support them. */
@@ -109,6 +110,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
+  @Tag("extended")
   void aKeyspaceCanBeWatchedBeforeItExists() {
     Keyspace later = kv.keyspace("later");
     try (Watch watch = later.watch(KeyRange.all())) {
@@ -183,6 +185,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
+  @Tag("extended")
   void aWatchDeliversAnExpiryAsADeletion() {
     try (Watch watch = users.watch(KeyRange.all())) {
       users.put(A, utf8("1"), PutOptions.ALWAYS.expiresAfter(Duration.ofMillis(50)));
@@ -194,6 +197,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
+  @Tag("extended")
   void aWatchDeliversConcurrentWritesOnceAndInOrder() throws Exception {
     int writers = 4;
     int writes = 500;

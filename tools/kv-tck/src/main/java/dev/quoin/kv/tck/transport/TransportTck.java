@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The conformance kit for {@code spi.transport}. To test a transport, subclass it:
@@ -73,6 +74,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class Frames extends FrameTck {
     Frames() {
       super(TransportTck.this);
@@ -87,6 +89,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class Deadlines extends DeadlineTck {
     Deadlines() {
       super(TransportTck.this);
@@ -94,6 +97,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class Cancellations extends CancelTck {
     Cancellations() {
       super(TransportTck.this);
@@ -129,6 +133,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class Connecting extends ConnectTck {
     Connecting() {
       super(TransportTck.this);
@@ -136,6 +141,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class ForeignProtocols extends ForeignProtocolTck {
     ForeignProtocols() {
       super(TransportTck.this);
@@ -143,6 +149,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class Network extends NetworkTck {
     Network() {
       super(TransportTck.this);
@@ -150,6 +157,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class Draining extends DrainTck {
     Draining() {
       super(TransportTck.this);
@@ -157,6 +165,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class Leaks extends LeakTck {
     Leaks() {
       super(TransportTck.this);
@@ -171,6 +180,7 @@ public abstract class TransportTck {
   }
 
   @Nested
+  @Tag("extended")
   class PeerLoad extends PeerLoadTck {
     PeerLoad() {
       super(TransportTck.this);

@@ -14,9 +14,11 @@ import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the linearizability checker on histories whose verdict is known independently. */
+@Tag("extended")
 class LinearizationTest {
   @Test
   void linearizabilityCheckerAgreesWithBruteForceOnSmallHistories() {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The aging kit must detect a store that loses or corrupts data. */
+@Tag("extended")
 final class AgingWorkloadTest {
   private static final int STEPS = 200;
 

@@ -47,6 +47,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Except in a burst, one operation runs at a time, so nothing is batched. The JVM must run
  * without the optimizing compiler, whose escape analysis removes different allocations in each run.
  */
+@Tag("extended")
 final class OperationCostTest {
   /** The small size shows the fixed cost of an operation, the large one the copies of its value. */
   private static final int[] VALUE_BYTES = {256, Budgets.LARGE_VALUE_BYTES};

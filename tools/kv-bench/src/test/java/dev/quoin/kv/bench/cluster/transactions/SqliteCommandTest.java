@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.bench.CommandRunner;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class SqliteCommandTest {
   @Test
   void everyLoadPassesItsCheckOnBothStores(@TempDir Path data) {
