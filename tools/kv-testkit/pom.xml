@@ -77,4 +77,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- The budgets are those of a node that the kv command runs, where Netty allocates less. -->
+      <id>extended</id>
+      <properties>
+        <quoin.test.unsafe>--sun-misc-unsafe-memory-access=allow</quoin.test.unsafe>
+      </properties>
+    </profile>
+  </profiles>
 </project>
