@@ -108,10 +108,7 @@
         <filtering>true</filtering>
       </resource>
       <resource>
-        <directory>${maven.multiModuleProjectDirectory}</directory>
-        <includes>
-          <include>LICENSE</include>
-        </includes>
+        <directory>${project.build.directory}/license</directory>
         <targetPath>META-INF</targetPath>
       </resource>
     </resources>
