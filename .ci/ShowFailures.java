@@ -2,6 +2,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -20,7 +21,7 @@ final class ShowFailures {
   public static void main(String[] arguments) throws Exception {
     List<String> failures = new ArrayList<>();
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    for (Path report : Reports.under(Path.of(arguments[0]))) {
+    for (Path report : reports(Path.of(arguments[0]))) {
       NodeList tests;
       try {
         tests = parser.parse(report.toFile()).getElementsByTagName("testcase");
@@ -81,5 +82,11 @@ final class ShowFailures {
       lines.add(half, "[" + omitted + " more lines]");
     }
     return lines;
+  }
+
+  private static List<Path> reports(Path project) throws Exception {
+    try (Stream<Path> files = Files.walk(project, 7)) {
+      return files.filter(file -> file.toString().matches(".*-reports/TEST-.*\\.xml")).toList();
+    }
   }
 }

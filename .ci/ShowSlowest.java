@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamReader;
 
@@ -23,9 +24,11 @@ final class ShowSlowest {
 
   public static void main(String[] arguments) throws Exception {
     List<Suite> suites = new ArrayList<>();
-    for (Path file : Reports.under(Path.of(arguments[0]))) {
-      if (file.getParent().endsWith("target/surefire-reports")) {
-        suites.add(read(file));
+    try (Stream<Path> files = Files.walk(Path.of(arguments[0]), 7)) {
+      for (Path file : (Iterable<Path>) files::iterator) {
+        if (file.toString().matches(".*/target/surefire-reports/TEST-.*\\.xml")) {
+          suites.add(read(file));
+        }
       }
     }
     if (suites.isEmpty()) {

@@ -25,7 +25,7 @@ shorten() {
 
 # maven ARGUMENT...: runs Maven, without the test reports of earlier runs.
 maven() {
-  find . -path '*/target/analysis' -prune -o -type d -path '*/target/*-reports' -prune -exec rm -r {} +
+  find . -type d -path '*/target/*-reports' -prune -exec rm -r {} +
   mvn -B "-Dquoin.test.flags=$flags" "$@" 2>&1 | shorten
 }
 
