@@ -1212,10 +1212,15 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <!-- Only through this API does javac honor -XDprocloader. It ignores that option if
+                   the class is missing, as it is outside .ci/run. This API would also warn of the
+                   missing jars that some libraries' manifests name, hence -path. -->
+              <forceLegacyJavacApi>true</forceLegacyJavacApi>
               <compilerArgs>
-                <arg>-Xlint:${javac.lint}</arg>
+                <arg>-Xlint:${javac.lint},-path</arg>
                 <!-- Otherwise only the build of a release would find an error in the Javadoc. -->
                 <arg>-Xdoclint:all/protected,-missing</arg>
+                <arg>-XDprocloader=SharedLoader</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne ${errorprone.args} ${nullaway.args}</arg>
@@ -1239,7 +1244,8 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs combine.self="override">
-                    <arg>-Xlint:${javac.lint}</arg>
+                    <arg>-Xlint:${javac.lint},-path</arg>
+                    <arg>-XDprocloader=SharedLoader</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF</arg>
