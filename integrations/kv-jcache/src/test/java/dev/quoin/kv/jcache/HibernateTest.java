@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -186,7 +187,11 @@ final class HibernateTest {
   private static final String REST = " Austen A 7 Scott good";
 
   @TestKv Kv kv;
-  @TempDir Path directory;
+
+  /** The classes of each source. Compiling takes longer than all that a test does with them. */
+  private static final Map<String, Path> COMPILED = new HashMap<>();
+
+  @TempDir static Path directory;
   private final String database = "jdbc:h2:mem:" + UUID.randomUUID();
   private final List<Release> releases = new ArrayList<>();
   private String strategy = "READ_WRITE";
@@ -202,16 +207,15 @@ final class HibernateTest {
     final SessionFactory factory;
 
     Release(String change) throws Exception {
-      Path classes = Files.createTempDirectory(directory, "release");
       String source = SOURCE.replace("STRATEGY", strategy);
       if (!change.isEmpty()) {
         source = source.replace(CHANGES.get(change).get(0), CHANGES.get(change).get(1));
       }
-      Path file = Files.writeString(classes.resolve("Book.java"), source);
-      assertThat(
-              ToolProvider.getSystemJavaCompiler()
-                  .run(null, null, null, "-proc:none", "-d", classes.toString(), file.toString()))
-          .isZero();
+      Path classes = COMPILED.get(source);
+      if (classes == null) {
+        classes = compile(source);
+        COMPILED.put(source, classes);
+      }
       loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
       book = loader.loadClass("library.Book");
       Properties settings = new Properties();
@@ -296,6 +300,16 @@ final class HibernateTest {
       factory.close();
       loader.close();
     }
+  }
+
+  private static Path compile(String source) throws IOException {
+    Path classes = Files.createTempDirectory(directory, "release");
+    Path file = Files.writeString(classes.resolve("Book.java"), source);
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-d", classes.toString(), file.toString()))
+        .isZero();
+    return classes;
   }
 
   @AfterEach
