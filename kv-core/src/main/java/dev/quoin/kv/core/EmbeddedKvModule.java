@@ -146,7 +146,7 @@ public final class EmbeddedKvModule extends AbstractModule {
         .defaultDirectory()
         .orElseThrow(() ->
             invalid(
-                "%s chooses an engine without a directory, which EmbeddedKvModule needs; create the module or the factory with options, as in RocksOptions.at(directory)"
+                "%s chooses an engine without a directory, which EmbeddedKvModule needs; create the module or the factory with options, as in RocksOptions.at(directory), or override defaultDirectory() in a factory of your own"
                     .formatted(modules(factory).get(0))));
   }
 

@@ -36,8 +36,9 @@ public interface StorageEngineFactory {
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings);
 
   /**
-   * Returns the data directory of a node for which the application chose this factory in code. By
-   * default there is none, and the node's configuration alone decides.
+   * Returns the data directory of a node or an {@code EmbeddedKvModule} for which the application
+   * chose this factory in code. By default there is none: a node's configuration then decides, and
+   * that module fails.
    */
   default Optional<Path> defaultDirectory() {
     return Optional.empty();
