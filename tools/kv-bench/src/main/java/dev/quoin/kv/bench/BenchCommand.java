@@ -113,7 +113,7 @@ public abstract class BenchCommand implements Callable<Integer>, BenchContributi
   /**
    * Throws a usage error if the condition is false. The message is a format string for the value.
    */
-  protected final void check(boolean condition, String message, Object value) {
+  public final void check(boolean condition, String message, Object value) {
     if (!condition) {
       throw usage(String.format(Locale.ROOT, message, value));
     }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.bench;
 
+import dev.quoin.kv.bench.workload.ValueSizes;
 import dev.quoin.kv.spi.internal.Units;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -18,6 +19,16 @@ public final class Quantities {
     @Override
     public Integer convert(String text) {
       return whole(text, size(text, 1), "bytes");
+    }
+  }
+
+  /** Converts a size, or two with a hyphen between them, to a range of bytes. */
+  public static final class InByteRange implements ITypeConverter<ValueSizes> {
+    @Override
+    public ValueSizes convert(String text) {
+      String[] ends = text.split("(?<=.)-", 2);
+      InBytes bytes = new InBytes();
+      return new ValueSizes(bytes.convert(ends[0]), bytes.convert(ends[ends.length - 1]));
     }
   }
 

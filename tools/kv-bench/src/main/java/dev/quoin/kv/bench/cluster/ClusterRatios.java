@@ -5,6 +5,7 @@ import dev.quoin.kv.bench.cluster.store.QuoinStore;
 import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.run.Label;
 import dev.quoin.kv.bench.run.Metric;
+import dev.quoin.kv.bench.run.Rates;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.bench.run.Rounds;
 import java.util.ArrayList;
@@ -24,7 +25,11 @@ final class ClusterRatios {
       if (quoin.ran() && grpc.ran() && workload != Workload.OFFERED) {
         ratios.add(
             Ratio.of(
-                options.describe(workload) + ": quoin-grpc / quoin", Metric.RATE, grpc, quoin));
+                options.describe(workload) + ": quoin-grpc / quoin",
+                Metric.RATE,
+                rounds,
+                grpc,
+                quoin));
       }
       Result etcd = median(rounds, workload, EtcdStore.NAME);
       if (quoin.ran() && etcd.ran()) {
@@ -33,9 +38,9 @@ final class ClusterRatios {
         // An open loop has a fixed rate, so only its latencies can differ.
         ratios.add(
             workload == Workload.OFFERED
-                ? Ratio.of(name + ", p50", Metric.P50, quoin, etcd)
-                : Ratio.of(name, Metric.RATE, quoin, etcd));
-        ratios.add(Ratio.of(name + ", p99", Metric.P99, quoin, etcd));
+                ? Ratio.of(name + ", p50", Metric.P50, rounds, quoin, etcd)
+                : Ratio.of(name, Metric.RATE, rounds, quoin, etcd));
+        ratios.add(Ratio.of(name + ", p99", Metric.P99, rounds, quoin, etcd));
       }
     }
     Result single = median(rounds, Workload.SINGLE, QuoinStore.NAME);
@@ -44,11 +49,18 @@ final class ClusterRatios {
     if (single.ran() && fsync.ran() && echo.ran()) {
       String load = options.describe(Workload.SINGLE);
       // A write needs one fsync and two round trips: client to leader, and leader to follower.
+      List<Result> floors = new ArrayList<>();
+      for (Result sync : rounds.behind(fsync)) {
+        rounds.behind(echo).stream()
+            .filter(trip -> trip.round() == sync.round())
+            .map(trip -> sync.with(Metric.P50, sync.get(Metric.P50) + 2 * trip.get(Metric.P50)))
+            .forEach(floors::add);
+      }
       ratios.add(
-          Ratio.ofMicros(
+          Ratio.of(
               load + ": p50 / (one fsync + two round trips)",
-              single.get(Metric.P50),
-              fsync.get(Metric.P50) + 2 * echo.get(Metric.P50)));
+              Metric.P50,
+              Rates.of(floors, rounds.behind(single), Metric.P50)));
     }
     return ratios;
   }

@@ -3,6 +3,7 @@ package dev.quoin.kv.bench.contender;
 import static dev.quoin.kv.spi.storage.Durability.BUFFERED;
 import static dev.quoin.kv.spi.storage.Durability.NONE;
 import static dev.quoin.kv.spi.storage.Durability.SYNC;
+import static java.util.function.Predicate.not;
 
 import dev.quoin.kv.bench.contender.ContenderKind.Role;
 import dev.quoin.kv.spi.event.StorageListener;
@@ -11,6 +12,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.io.Serializable;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -27,9 +30,12 @@ import java.util.stream.Stream;
  *
  * @param classes the names of further engine or factory classes
  * @param settings engine settings by {@code ENGINE.NAME}
+ * @param named names that the user has chosen. {@code ENGINE:LABEL}, here or in a setting, adds a
+ *     copy of an engine that has only its own settings
  * @param direct whether to call engines through the storage SPI instead of {@code Kv}
  */
-public record Contenders(List<String> classes, Map<String, String> settings, boolean direct)
+public record Contenders(
+    List<String> classes, Map<String, String> settings, List<String> named, boolean direct)
     implements Serializable {
   static final String DEFAULTS = "through Kv; default settings";
 
@@ -38,14 +44,81 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
 
   private static final Map<String, Integer> ENGINE_ORDER = Map.of("mmap", 0, "rocks", 1, "lmdb", 2);
 
+  private static final Pattern COPY = Pattern.compile("(([^:]+):[\\w-]+)(\\..+)?");
+
+  /** An engine with the settings of one contender. */
+  private record Configured(StorageEngineFactory factory, Map<String, String> settings) {}
+
+  /** Returns the registered engines with default settings, and the other stores. */
+  public static Contenders defaults() {
+    return new Contenders(List.of(), Map.of(), List.of(), false);
+  }
+
   /**
    * Returns all contenders by name, in display order.
    *
    * @throws IllegalArgumentException if a class or a setting is unusable
    */
   public Map<String, ContenderKind> all() {
-    Map<String, StorageEngineFactory> factories = new LinkedHashMap<>();
     Map<String, ContenderKind> kinds = new LinkedHashMap<>();
+    engines().forEach((name, engine) -> kinds.put(name, kind(name, engine)));
+    others().forEach(kind -> kinds.putIfAbsent(kind.name(), kind));
+    return kinds;
+  }
+
+  /** Returns the names of the engines that {@link #classes} add. */
+  public List<String> added() {
+    return classes.stream().map(name -> EngineClass.load(name).name()).toList();
+  }
+
+  /**
+   * Opens one of the engines.
+   *
+   * @throws IllegalArgumentException if there is none with that name
+   */
+  public StorageEngine open(String name, Path directory) {
+    Map<String, Configured> engines = engines();
+    Configured engine = engines.get(name);
+    if (engine == null) {
+      throw new IllegalArgumentException(
+          "engine: %s (expected: one of %s)".formatted(name, engines.keySet()));
+    }
+    return open(engine.factory(), directory, engine.settings());
+  }
+
+  private static StorageEngine open(
+      StorageEngineFactory factory, Path directory, Map<String, String> settings) {
+    return factory.open(directory, Platform.system(), StorageListener.logging(), settings);
+  }
+
+  private Map<String, Configured> engines() {
+    Map<String, Configured> engines = new LinkedHashMap<>();
+    factories()
+        .forEach((name, factory) -> {
+          engines.put(name, new Configured(factory, settingsOf(name)));
+          if (name.equals("lmdb") && !direct && !settings.containsKey("lmdb.crash-safety")) {
+            Map<String, String> fast = settingsOf(name);
+            fast.put("crash-safety", "process-end");
+            engines.put(FAST_LMDB, new Configured(factory, fast));
+          }
+          Stream.concat(named.stream(), settings.keySet().stream())
+              .map(COPY::matcher)
+              .filter(copy -> copy.matches() && copy.group(2).equals(name))
+              .map(copy -> copy.group(1))
+              .forEach(copy -> engines.put(copy, new Configured(factory, settingsOf(copy))));
+        });
+    List<String> settable = engines.keySet().stream().filter(not(FAST_LMDB::equals)).toList();
+    for (String setting : settings.keySet()) {
+      if (settable.stream().noneMatch(name -> setting.startsWith(name + "."))) {
+        throw new IllegalArgumentException(
+            "--set: %s (expected: ENGINE.NAME=VALUE for one of %s)".formatted(setting, settable));
+      }
+    }
+    return engines;
+  }
+
+  private Map<String, StorageEngineFactory> factories() {
+    Map<String, StorageEngineFactory> factories = new LinkedHashMap<>();
     Stream.concat(
             ServiceLoader.load(StorageEngineFactory.class).stream()
                 .map(ServiceLoader.Provider::get),
@@ -57,41 +130,26 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
               && (other.getClass() != factory.getClass() || other instanceof EngineClass)) {
             throw new IllegalArgumentException("two engines are named " + factory.name());
           }
-          kinds.put(factory.name(), engine(factory, factory.name()));
-          if (factory.name().equals("lmdb")
-              && !direct
-              && !settings.containsKey("lmdb.crash-safety")) {
-            kinds.put(FAST_LMDB, engine(factory, FAST_LMDB));
-          }
         });
-    for (String setting : settings.keySet()) {
-      if (factories.keySet().stream().noneMatch(name -> setting.startsWith(name + "."))) {
-        throw new IllegalArgumentException(
-            "--set: %s (expected: ENGINE.NAME=VALUE for one of %s)"
-                .formatted(setting, factories.keySet()));
-      }
-    }
-    others().forEach(kind -> kinds.putIfAbsent(kind.name(), kind));
-    return kinds;
+    return factories;
   }
 
-  /** Returns the contender name of an engine or factory class. */
-  public static String nameOf(String className) {
-    return EngineClass.load(className).name();
-  }
-
-  private ContenderKind engine(StorageEngineFactory factory, String contender) {
+  private Map<String, String> settingsOf(String contender) {
     Map<String, String> own = new TreeMap<>();
     settings.forEach((name, value) -> {
-      if (name.startsWith(factory.name() + ".")) {
-        own.put(name.substring(factory.name().length() + 1), value);
+      if (name.startsWith(contender + ".")) {
+        own.put(name.substring(contender.length() + 1), value);
       }
     });
+    return own;
+  }
+
+  private ContenderKind kind(String contender, Configured configured) {
+    StorageEngineFactory factory = configured.factory();
+    Map<String, String> own = configured.settings();
     Map<Durability, String> durabilities =
         new EnumMap<>(Map.of(NONE, "Durability.NONE", BUFFERED, "Durability.BUFFERED"));
-    if (contender.equals(FAST_LMDB)) {
-      own.put("crash-safety", "process-end");
-    } else {
+    if (!contender.equals(FAST_LMDB)) {
       durabilities.put(SYNC, "Durability.SYNC, group commit");
     }
     factory.checkSettings(own);
@@ -111,10 +169,9 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
         (direct ? "storage SPI, without Kv; " : "through Kv; ") + described,
         setup -> {
           StorageEngine engine =
-              factory.open(
+              open(
+                  factory,
                   setup.directory().resolve("engine"),
-                  Platform.system(),
-                  StorageListener.logging(),
                   setup.durability() == SYNC ? own : belowSync);
           return direct ? new DirectContender(engine, setup) : new KvContender(engine, setup);
         });

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Computes the ratios of the engine benchmark for one value size and durability. */
 record EngineRatios(Rounds rounds, List<ContenderKind> kinds, int size, Durability durability) {
@@ -28,7 +29,8 @@ record EngineRatios(Rounds rounds, List<ContenderKind> kinds, int size, Durabili
           .max(Comparator.comparingDouble(peer -> median(peer, row).get(Metric.RATE)))
           .ifPresent(peer -> ratios.add(rates(row, "mmap", peer, " (fastest ordered peer)")));
     }
-    for (Row row : Row.values()) {
+    // A mix can have several numbers of threads, and its own table has the ratios.
+    for (Row row : Stream.of(Row.values()).filter(row -> !row.isMix()).toList()) {
       ratios.add(rates(row, "rocks", "rocksdb-raw", ""));
       ratios.add(rates(row, "lmdb", "lmdb-raw", ""));
       engines.stream().skip(1).forEach(other -> ratios.add(rates(row, engines.get(0), other, "")));
@@ -38,12 +40,14 @@ record EngineRatios(Rounds rounds, List<ContenderKind> kinds, int size, Durabili
           Ratio.of(
               name(Row.DURABLE_64, engine + " durable puts: 64 writers / 1 writer"),
               Metric.RATE,
+              rounds,
               median(engine, Row.DURABLE_64),
               median(engine, Row.DURABLE_1)));
       ratios.add(
           Ratio.of(
               name(Row.GET_AT_REST, engine + " read p99: during compaction / idle"),
               Metric.P99,
+              rounds,
               median(engine, Row.GET_WHILE_COMPACTING),
               median(engine, Row.GET_AT_REST)));
     }
@@ -53,7 +57,7 @@ record EngineRatios(Rounds rounds, List<ContenderKind> kinds, int size, Durabili
 
   private Ratio rates(Row row, String engine, String other, String note) {
     String name = name(row, row.text() + ": " + engine + " / " + other + note);
-    return Ratio.of(name, Metric.RATE, median(engine, row), median(other, row));
+    return Ratio.of(name, Metric.RATE, rounds, median(engine, row), median(other, row));
   }
 
   private String name(Row row, String comparison) {

@@ -8,11 +8,14 @@ import dev.quoin.kv.bench.report.Report;
 import dev.quoin.kv.bench.run.Label;
 import dev.quoin.kv.bench.run.Metric;
 import dev.quoin.kv.bench.run.Result;
+import dev.quoin.kv.bench.run.ResultJson;
 import dev.quoin.kv.bench.run.Rounds;
 import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.Row;
+import dev.quoin.kv.bench.workload.ValueSizes;
 import dev.quoin.kv.spi.storage.Durability;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,15 +24,21 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** The results of the engine benchmark, as text, JSON, HTML or a chart. */
+/**
+ * The results of the engine benchmark, as text, JSON, HTML or a chart.
+ *
+ * @param timeline the intervals of each round of each mix
+ * @param showsMixes whether each mix has a table of its own even without the details
+ */
 record EngineReport(
     Map<String, String> header,
     Rounds rounds,
+    List<Result> timeline,
     List<ContenderKind> kinds,
-    List<Integer> sizes,
+    List<ValueSizes> sizes,
     List<Durability> durabilities,
     boolean direct,
-    boolean quick,
+    boolean showsMixes,
     List<String> warnings) {
   /** The columns of {@code -w simple}. */
   static final List<Metric> NARROW =
@@ -49,6 +58,7 @@ record EngineReport(
                   Metric.SECONDS,
                   Metric.DISK,
                   Metric.AMPLIFICATION,
+                  Metric.WRITTEN,
                   Metric.READ,
                   Metric.INDEX,
                   Metric.HEAP,
@@ -64,58 +74,103 @@ record EngineReport(
       shown.keySet().removeAll(List.of("flags", "threads", "durability", "latencies"));
     }
     Report report = new Report(shown);
-    forEachTable((size, durability) ->
-        report
-            .title(title(size, durability))
-            .table(Summary.of(rounds.all(), size, durability, quick).table()));
+    boolean withMixes = showsMixes || !columns.isEmpty();
+    forEachTable((size, durability) -> addSummaries(report, size, durability, withMixes));
     forEachTable((size, durability) -> addOverhead(report, size, durability));
     notes().forEach(report::note);
-    forEachTable((size, durability) -> report.figure(chart(size, durability)));
+    forEachTable((size, durability) -> {
+      if (results(size, durability).overview().lines().size() > 1 || !showsMixes) {
+        report.figure(chart(size, durability));
+      }
+    });
     if (!columns.isEmpty()) {
       List<Label> labels =
           List.of(Label.WORKLOAD, Label.DURABILITY, Label.CONTENDER, Label.THREADS);
       sizes.forEach(size ->
           report.results(
-              "details, values of " + size + " bytes", details(size), labels, columns, true));
+              "details, values of " + size + " bytes",
+              details(size.mean()),
+              labels,
+              columns,
+              true));
       report.ratios(ratios());
     }
     return report;
   }
 
-  private void addOverhead(Report report, int size, Durability durability) {
+  private Scoreboard results(ValueSizes size, Durability durability) {
+    return new Scoreboard(rounds.all(), size.mean(), durability);
+  }
+
+  private void addSummaries(
+      Report report, ValueSizes size, Durability durability, boolean withMixes) {
+    Scoreboard results = results(size, durability);
+    List<Result> mixes = withMixes ? results.mixes() : List.of();
+    Summary overview = results.overview();
+    if (overview.lines().size() > 1 || mixes.isEmpty()) {
+      report.title(title(size, durability)).table(overview.table());
+    }
+    for (Result mix : mixes) {
+      Summary summary = results.of(mix);
+      String title =
+          "%s; values of %s bytes, durability %s"
+              .formatted(Scoreboard.title(mix), size, durability);
+      report.title(title).table(summary.table());
+      Map<String, List<Result>> lines = timelines(summary.lines().getFirst());
+      if (!lines.isEmpty()) {
+        report.figure(Timelines.render(Scoreboard.title(mix), lines));
+      }
+    }
+  }
+
+  /** Returns one round for each contender, because a mean of several would hide their stalls. */
+  private Map<String, List<Result>> timelines(Line throughput) {
+    Map<String, List<Result>> lines = new LinkedHashMap<>();
+    for (Cell cell : throughput.cells()) {
+      cell.rounds().stream()
+          .min(
+              Comparator.comparingDouble(round -> Math.abs(round.get(Metric.RATE) - cell.median())))
+          .map(round ->
+              timeline.stream()
+                  .filter(point -> point.round() == round.round() && point.matches(round.labels()))
+                  .toList())
+          .filter(points -> !points.isEmpty())
+          .ifPresent(points -> lines.put(cell.contender(), points));
+    }
+    return lines;
+  }
+
+  private void addOverhead(Report report, ValueSizes size, Durability durability) {
     List<List<String>> table =
         Overhead.table(
-            Summary.of(rounds.all(), size, durability, quick),
-            direct || durability == Durability.SYNC);
+            results(size, durability).overview(), direct || durability == Durability.SYNC);
     if (!table.isEmpty()) {
       report.title(Overhead.TITLE + ": " + title(size, durability)).table(table);
     }
   }
 
-  private void forEachTable(BiConsumer<Integer, Durability> action) {
+  private void forEachTable(BiConsumer<ValueSizes, Durability> action) {
     sizes.forEach(size -> durabilities.forEach(durability -> action.accept(size, durability)));
   }
 
-  static String title(int size, Durability durability) {
+  static String title(ValueSizes size, Durability durability) {
     return "values of %s bytes, durability %s%s"
         .formatted(
             size, durability, durability == Durability.SYNC ? "" : " unless a row says SYNC");
   }
 
-  String chart(int size, Durability durability) {
-    return SvgChart.render(
-        title(size, durability), Summary.of(rounds.all(), size, durability, quick));
+  String chart(ValueSizes size, Durability durability) {
+    return SvgChart.render(title(size, durability), results(size, durability).overview());
   }
 
   private Set<String> notes() {
     Set<String> notes = new LinkedHashSet<>();
     int count = rounds.all().stream().mapToInt(Result::round).max().orElse(1);
     notes.add(
-        (count > 1
-                ? "± is half the range of the rounds."
-                : "One round does not show how much the results vary.")
-            + " The best leads by the factor shown, and wins only if its worst round is %s as good as the best round of any other."
-                .formatted(Numbers.ratio(Summary.margin(quick, count))));
+        count > 1
+            ? "± is half the range of the rounds. A ratio pairs the rounds, and has its 95 %% range in parentheses. The best store wins only if the range of its lead over the second lies beyond %s."
+                .formatted(Numbers.ratio(Line.MARGIN))
+            : "One round does not show how much the results vary, so it has no ranges and no winners.");
     notes.addAll(warnings);
     notes.add("Engines without * are used through Kv, with default settings.");
     if (!rounds.matching(Map.of(Label.WORKLOAD, Row.AGED.text())).isEmpty()) {
@@ -141,7 +196,7 @@ record EngineReport(
         notes.add(
             "lmdb flushes every commit to disk even below SYNC, so that a power loss cannot corrupt the store.");
       }
-      if (result.problem() != null && !result.hasErrors()) {
+      if (result.problem() != null && !isFailure(result)) {
         skipped
             .computeIfAbsent(name + ": " + result.problem(), key -> new LinkedHashSet<>())
             .add(result.get(Label.WORKLOAD));
@@ -158,10 +213,18 @@ record EngineReport(
   /** Returns one message for each contender and cause. */
   List<String> failures() {
     return rounds.all().stream()
-        .filter(Result::hasErrors)
-        .map(result -> result.get(Label.CONTENDER) + ": " + result.problem())
+        .filter(EngineReport::isFailure)
+        .map(result ->
+            result.get(Label.CONTENDER)
+                + (result.hasErrors() ? "" : ", " + Scoreboard.title(result))
+                + ": "
+                + result.problem())
         .distinct()
         .toList();
+  }
+
+  private static boolean isFailure(Result result) {
+    return result.hasErrors() || result.get(Metric.BEHIND) > 0;
   }
 
   private List<Result> details(int size) {
@@ -177,9 +240,10 @@ record EngineReport(
                   .get(Metric.RATE);
       for (Result result : medians) {
         if (result.matches(Map.of(Label.WORKLOAD, row.text(), Label.VALUE_BYTES, size))) {
+          // The rounds before a failure would look valid.
           details.add(
-              result
-                  .with(Map.of(Label.CONTENDER, Summary.heading(result)))
+              (isFailure(result) ? Result.EMPTY.with(result.labels()) : result)
+                  .with(Map.of(Label.CONTENDER, Scoreboard.heading(result)))
                   .with(Metric.OF_FLOOR, result.get(Metric.RATE) / baseline));
         }
       }
@@ -190,7 +254,7 @@ record EngineReport(
   private List<Ratio> ratios() {
     List<Ratio> ratios = new ArrayList<>();
     forEachTable((size, durability) ->
-        ratios.addAll(new EngineRatios(rounds, kinds, size, durability).compute()));
+        ratios.addAll(new EngineRatios(rounds, kinds, size.mean(), durability).compute()));
     return ratios;
   }
 
@@ -208,6 +272,7 @@ record EngineReport(
             json.writeString(warning);
           }
           json.writeEndArray();
+          ResultJson.array(json, "timeline", timeline);
         });
   }
 }

@@ -1,22 +1,22 @@
 package dev.quoin.kv.bench.engines;
 
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.bench.BenchCommand;
+import dev.quoin.kv.bench.EngineOptions;
 import dev.quoin.kv.bench.OutputOptions;
 import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.contender.ContenderKind;
 import dev.quoin.kv.bench.contender.ContenderKind.Role;
 import dev.quoin.kv.bench.contender.Contenders;
 import dev.quoin.kv.bench.report.Html;
-import dev.quoin.kv.bench.run.Rounds;
 import dev.quoin.kv.bench.run.ScratchDirectory;
 import dev.quoin.kv.bench.workload.Dataset;
 import dev.quoin.kv.bench.workload.DumpData;
 import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.GeneratedData;
+import dev.quoin.kv.bench.workload.Mix;
 import dev.quoin.kv.bench.workload.Row;
 import dev.quoin.kv.bench.workload.RunPlan;
-import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.bench.workload.ValueSizes;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.storage.Durability;
@@ -25,21 +25,18 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kv bench engines}: parses the options and runs an {@link EngineComparison}. */
@@ -48,7 +45,9 @@ import picocli.CommandLine.Option;
     description = {
       "Compares storage engines through Kv with default settings, and names the best for each"
           + " workload. Engines on KV_CLASSPATH are included.",
-      "Every write is read back, and every value is verified. Exits with 3 if a store fails or returns a wrong value."
+      "--mix, --distribution, --duration and --rate describe your own workload, which then runs"
+          + " alone unless --workloads names others.",
+      "Every write is read back, and every value is verified. Exits with 3 if a store fails, returns a wrong value or falls behind --rate."
     },
     footer =
         """
@@ -56,8 +55,8 @@ import picocli.CommandLine.Option;
         Workloads:
           seqput, put   Writes every key once to an empty store, in key order or in
                         random order.
-          get, miss     Reads keys in another random order, or absent keys that sort
-                        between them.
+          get, miss     Reads keys of the compacted store in another random order, or
+                        absent keys that sort between them.
           scan          Scans all entries after the random-order load, compacts, and
                         scans again.
           short-scan    Reads 20 entries from a random key on.
@@ -69,7 +68,13 @@ import picocli.CommandLine.Option;
                         Peers and --direct use two gets instead of getAll.
           delete        Deletes up to half of the keys, in random order. A faster
                         engine has overwritten more entries before.
-          mixed         Reads and writes existing keys; see --reads and --threads.
+          mixed         Random calls on a newly loaded and compacted store: by default
+                        80%% gets and 20%% puts; see --mix. A put overwrites a key, an
+                        insert adds one, and a scan reads 1 to 100 entries.
+          a to f        The mixes of YCSB, which run only if --workloads names them.
+                        a: get=50,put=50     b: get=95,put=5      c: get=100
+                        d: get=95,insert=5   e: scan=95,insert=5  f: get=50,rmw=50
+                        d reads the latest keys, and the others are zipfian.
           batch         Writes batches of ten keys. Throughput counts keys, and
                         latency is per batch.
           durable       Puts with SYNC, from 1 or 64 threads.
@@ -96,14 +101,18 @@ import picocli.CommandLine.Option;
           time ms       The duration of a single long operation, such as a scan or a
                         compaction.
           disk/live     Disk space per byte of live data.
+          written/put   What the process writes to the disk per byte that is put.
           read KiB      What the process reads from the disk per operation.
           idx B/key     Index memory per key.\
         """)
 public final class EnginesCommand extends BenchCommand {
+  private static final double DEFAULT_SECONDS = 600;
+  private static final double QUICK_SECONDS = 114;
+
   @Option(
       names = "--quick",
       description =
-          "Run for about two minutes, with few keys and short workloads. Names only clear winners.")
+          "Run for up to two minutes, with few keys and short workloads. Names only clear winners.")
   boolean quick;
 
   @Option(
@@ -117,29 +126,8 @@ public final class EnginesCommand extends BenchCommand {
       description = "Format of the dump: tsv, csv or json (default: as for kv load).")
   @Nullable String dumpFormat;
 
-  @Option(
-      names = "--reads",
-      paramLabel = "PERCENT",
-      description = "Share of reads in the mixed workload; the rest are writes (default: 80).")
-  int readPercent = 80;
-
-  @Option(
-      names = "--threads",
-      description = "Number of threads in the mixed workload (default: 8).")
-  int threads = 8;
-
-  @Option(
-      names = "--engine",
-      paramLabel = "CLASS",
-      description =
-          "Also measure this StorageEngine or StorageEngineFactory from KV_CLASSPATH. May be repeated.")
-  List<String> engineClasses = List.of();
-
-  @Option(
-      names = "--set",
-      paramLabel = "ENGINE.NAME=VALUE",
-      description = "An engine setting, such as lmdb.read-ahead=false. May be repeated.")
-  Map<String, String> engineSettings = new LinkedHashMap<>();
+  @Mixin final MixOptions mixOptions = new MixOptions();
+  @Mixin final EngineOptions engineOptions = new EngineOptions();
 
   @Option(
       names = "--peers",
@@ -155,13 +143,15 @@ public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--contenders",
       split = ",",
-      description = "Stores to compare, or all (default: the engines; --settings lists them).")
+      description =
+          "Stores to compare, or all. ENGINE:LABEL is a further copy of an engine (default: the engines; --settings lists them).")
   @Nullable List<String> contenders;
 
   @Option(
       names = "--workloads",
       split = ",",
-      description = "Workloads to run (default: all, which excludes cold; --settings lists them).")
+      description =
+          "Workloads to run (default: all, which excludes cold and a to f; --settings lists them).")
   List<String> workloads = List.of("all");
 
   @Option(
@@ -177,10 +167,10 @@ public final class EnginesCommand extends BenchCommand {
 
   @Option(
       names = "--value-bytes",
-      converter = Quantities.InBytes.class,
+      converter = Quantities.InByteRange.class,
       split = ",",
-      description = "Value sizes in bytes (default: 1024).")
-  List<Integer> valueBytes = List.of(1024);
+      description = "Value sizes in bytes, or ranges of them such as 100-2KiB (default: 1024).")
+  List<ValueSizes> valueBytes = List.of(ValueSizes.of(1024));
 
   @Option(
       names = "--durability",
@@ -193,8 +183,8 @@ public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--repeats",
       description =
-          "Number of interleaved rounds (default: 3, or as many of them as fit in ten minutes).")
-  int repeats = 3;
+          "Number of interleaved rounds (default: 3 for your own workload; otherwise up to 5, as many as fit in ten minutes, or with --quick in two).")
+  int repeats = 5;
 
   @Option(
       names = "--heap",
@@ -212,7 +202,7 @@ public final class EnginesCommand extends BenchCommand {
       names = "--cap-seconds",
       converter = Quantities.InSeconds.class,
       description =
-          "Time limit per workload, in seconds. Loading a store may take three times as long, and then writes the remaining keys in batches (default: 1; quick: 0.15).")
+          "Time limit per workload, in seconds. Loading a store may take three times as long, and then writes the remaining keys in batches (default: 1; quick: 0.1).")
   double capSeconds = 1;
 
   @Option(
@@ -263,57 +253,70 @@ public final class EnginesCommand extends BenchCommand {
     if (quick) {
       keys = givenOr("--keys", keys, 10_000L);
       heap = givenOr("--heap", heap, "512m");
-      capSeconds = givenOr("--cap-seconds", capSeconds, 0.15);
+      capSeconds = givenOr("--cap-seconds", capSeconds, 0.1);
+    }
+    if (mixOptions.describesWorkload()) {
+      workloads = givenOr("--workloads", workloads, List.of(Row.MIXED.text()));
+    }
+    workloads = workloads.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    if (hasOwnWorkload()) {
+      repeats = givenOr("--repeats", repeats, 3);
     }
     validate();
+    List<RunPlan> plans = plans();
+    double seconds =
+        hasOwnWorkload() ? givenOr("--cap-seconds", capSeconds, quick ? 2.0 : 10.0) : capSeconds;
+    List<Mix> mixes = mixOptions.mixes(this, plans.getFirst().workloads(), seconds);
     // Kv limits the size of keys and values, but an engine may accept more.
     boolean oversized =
         keyBytes > EngineLimits.GUARANTEED_KEY_BYTES
-            || Collections.max(valueBytes) > EmbeddedOptions.MAX_VALUE_LIMIT_BYTES;
-    Contenders registry = new Contenders(engineClasses, engineSettings, direct || oversized);
-    Map<String, ContenderKind> kinds;
-    try {
-      kinds = registry.all();
-    } catch (IllegalArgumentException | KvException | ServiceConfigurationError e) {
-      throw usage(String.valueOf(e.getMessage()));
-    }
+            || valueBytes.stream()
+                .anyMatch(sizes -> sizes.max() > EmbeddedOptions.MAX_VALUE_LIMIT_BYTES);
+    Contenders registry =
+        engineOptions.contenders(
+            this, contenders == null ? List.of() : contenders, direct || oversized);
     if (settings) {
-      return measure(out -> printSettings(kinds, out));
+      return measure(out -> printSettings(registry.all(), out));
     }
-    EngineComparison comparison =
-        new EngineComparison(
-            this,
-            registry,
-            chosen(kinds),
-            plans(),
-            new Rounds(this::progress),
-            Terminal.ofProcess());
-    if (timeLimit() != null) {
-      progress(
-          quick
-              ? "This takes about two minutes."
-              : "This takes up to ten minutes with the default options; --quick takes about two.");
-    }
+    List<ContenderKind> chosen = chosen(registry);
     return measure(out -> {
       EngineReport report;
       try (ScratchDirectory scratch = ScratchDirectory.in(data)) {
-        report = comparison.run(sources(scratch.path()), scratch.path());
+        List<Job.Source> sources = sources(scratch.path());
+        report =
+            new EngineComparison(this, registry, chosen, plans, mixes, sources, scratch.path())
+                .run(this::progress);
       }
       return print(report, out);
     });
   }
 
+  /** Returns whether the user has described a workload, or chosen one of YCSB's. */
+  boolean hasOwnWorkload() {
+    return mixOptions.describesWorkload() || Row.YCSB.stream().anyMatch(row -> row.isIn(workloads));
+  }
+
   private void validate() throws IOException {
     check(keyBytes >= GeneratedData.MIN_KEY_BYTES, "--key-bytes: %s (expected: >= 16)", keyBytes);
     check(!valueBytes.isEmpty(), "--value-bytes: %s (expected: at least one size)", valueBytes);
-    for (int size : valueBytes) {
-      check(size >= GeneratedData.MIN_VALUE_BYTES, "--value-bytes: %s (expected: >= 24)", size);
+    for (ValueSizes sizes : valueBytes) {
+      check(
+          sizes.min() >= GeneratedData.MIN_VALUE_BYTES,
+          "--value-bytes: %s (expected: >= 24)",
+          sizes);
+      check(
+          sizes.min() <= sizes.max(),
+          "--value-bytes: %s (expected: the smaller size first)",
+          sizes);
+      check(
+          valueBytes.stream()
+              .allMatch(other -> other.mean() != sizes.mean() || other.equals(sizes)),
+          "--value-bytes: %s (expected: a mean that no other size has)",
+          sizes);
     }
     check(keys >= 100, "--keys: %s (expected: >= 100)", keys);
-    check(threads >= 1, "--threads: %s (expected: >= 1)", threads);
     check(repeats >= 1, "--repeats: %s (expected: >= 1)", repeats);
     check(capSeconds >= 0.001, "--cap-seconds: %s (expected: >= 0.001)", capSeconds);
-    checkRange("--reads", readPercent, 0, 100);
     checkHeap(heap);
     jvmOptions.forEach(flag ->
         check(
@@ -360,15 +363,23 @@ public final class EnginesCommand extends BenchCommand {
     check(!isDump, "the report would overwrite the dump %s", file);
   }
 
-  RuntimeException tooLittleForCold(ChildMain.Source source) {
+  RuntimeException tooLittleForCold(Job.Source source) {
     return usage(
         "--workloads cold: the data has %s bytes (expected: at least %s GiB); try --keys 1000000 --value-bytes 4096"
             .formatted(source.bytes(), EngineComparison.MIN_COLD_BYTES >> 30));
   }
 
-  /** Returns the time in which rounds must fit, or null if the user has chosen their number. */
-  @Nullable Duration timeLimit() {
-    return givenOr("--repeats", true, false) ? null : Duration.ofMinutes(10);
+  /** Returns the time in which rounds must fit, which is infinite if the user has planned them. */
+  double limitSeconds() {
+    if (givenOr("--repeats", true, false) || (hasOwnWorkload() && !quick)) {
+      return Double.POSITIVE_INFINITY;
+    }
+    return quick ? QUICK_SECONDS : DEFAULT_SECONDS;
+  }
+
+  long heapBytes() {
+    int unit = "kmg".indexOf(Character.toLowerCase(heap.charAt(heap.length() - 1))) + 1;
+    return (long) (Double.parseDouble(heap.replaceAll("\\D", "")) * Math.pow(1024, unit));
   }
 
   /** Returns whether any output shows the machine's baselines. */
@@ -379,7 +390,8 @@ public final class EnginesCommand extends BenchCommand {
         || (contenders != null && contenders.contains(Floors.NAME));
   }
 
-  private List<ContenderKind> chosen(Map<String, ContenderKind> kinds) {
+  private List<ContenderKind> chosen(Contenders registry) {
+    Map<String, ContenderKind> kinds = registry.all();
     List<String> known = new ArrayList<>(kinds.keySet());
     known.add(Floors.NAME);
     Set<String> names = new LinkedHashSet<>();
@@ -391,7 +403,7 @@ public final class EnginesCommand extends BenchCommand {
         names.add(kind.name());
       }
     }
-    engineClasses.forEach(name -> names.add(Contenders.nameOf(name)));
+    names.addAll(registry.added());
     return names.stream().map(kinds::get).filter(Objects::nonNull).toList();
   }
 
@@ -399,8 +411,9 @@ public final class EnginesCommand extends BenchCommand {
   private List<RunPlan> plans() {
     List<String> chosen =
         new ArrayList<>(select("--workloads", workloads, List.copyOf(Row.workloads().keySet())));
-    if (!workloads.contains(EngineComparison.COLD)) {
+    if (workloads.equals(List.of("all"))) {
       chosen.remove(EngineComparison.COLD);
+      Row.YCSB.forEach(row -> chosen.remove(row.text()));
     }
     List<String> levels = durabilities.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     List<RunPlan> plans = new ArrayList<>();
@@ -410,8 +423,6 @@ public final class EnginesCommand extends BenchCommand {
       plans.add(
           new RunPlan(
               durability,
-              threads,
-              readPercent,
               List.copyOf(chosen),
               warmupKeys,
               capSeconds,
@@ -423,11 +434,11 @@ public final class EnginesCommand extends BenchCommand {
     return plans;
   }
 
-  private List<ChildMain.Source> sources(Path scratch) throws IOException {
+  private List<Job.Source> sources(Path scratch) throws IOException {
     if (dump == null) {
       return valueBytes.stream()
           .distinct()
-          .map(size -> new ChildMain.Source(null, keys, keyBytes, size))
+          .map(size -> new Job.Source(null, keys, keyBytes, size))
           .toList();
     }
     progress("reading " + dump);
@@ -444,8 +455,11 @@ public final class EnginesCommand extends BenchCommand {
     }
     Dataset entries = DumpData.open(converted);
     return List.of(
-        new ChildMain.Source(
-            converted.toString(), entries.entries(), entries.keyBytes(), entries.valueBytes()));
+        new Job.Source(
+            converted.toString(),
+            entries.entries(),
+            entries.keyBytes(),
+            ValueSizes.of(entries.valueBytes())));
   }
 
   /** Prints and writes the reports, and returns whether the run succeeded. */

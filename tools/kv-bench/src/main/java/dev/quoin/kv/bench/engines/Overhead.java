@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.engines;
 
 import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.bench.run.Rates;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,18 +21,17 @@ final class Overhead {
    *     lmdb-fast} is compared
    */
   static List<List<String>> table(Summary summary, boolean lmdbMatches) {
-    List<Summary.Line> lines =
-        summary.lines().stream().filter(Summary.Line::higherIsBetter).toList();
+    List<Line> lines = summary.lines().stream().filter(Line::higherIsBetter).toList();
     List<List<String>> rows = new ArrayList<>();
     for (Pair pair :
         List.of(
             new Pair("rocks", "rocksdb-raw"),
             new Pair(lmdbMatches ? "lmdb" : "lmdb-fast", "lmdb-raw"))) {
-      List<Double> ratios =
+      List<Rates> ratios =
           lines.stream()
-              .map(line -> rate(line, pair.library()) / rate(line, pair.engine()))
+              .map(line -> line.lead(cell(line, pair.library()), cell(line, pair.engine())))
               .toList();
-      if (ratios.stream().anyMatch(ratio -> !ratio.isNaN())) {
+      if (ratios.stream().anyMatch(rates -> !Double.isNaN(rates.ratio()))) {
         List<String> row = new ArrayList<>(List.of(pair.engine()));
         ratios.forEach(ratio -> row.add(Numbers.ratio(ratio)));
         rows.add(row);
@@ -45,11 +45,10 @@ final class Overhead {
     return rows;
   }
 
-  private static double rate(Summary.Line line, String contender) {
+  private static Cell cell(Line line, String contender) {
     return line.cells().stream()
         .filter(cell -> cell.contender().replace("*", "").equals(contender))
-        .mapToDouble(Summary.Cell::median)
         .findFirst()
-        .orElse(Double.NaN);
+        .orElse(Cell.of(contender, line.metric(), List.of(), false));
   }
 }

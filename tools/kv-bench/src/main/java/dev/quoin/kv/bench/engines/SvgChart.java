@@ -1,7 +1,6 @@
 package dev.quoin.kv.bench.engines;
 
 import dev.quoin.kv.bench.report.Html;
-import dev.quoin.kv.bench.report.Numbers;
 import java.util.List;
 
 /**
@@ -16,7 +15,7 @@ final class SvgChart {
   private static final int BAR = 16;
   private static final int STEP = 21;
   private static final int PANEL_HEADER = 30;
-  private static final int GAP = 18;
+  static final int GAP = 18;
   private static final int TITLE = 46;
 
   private static final String STYLE =
@@ -28,6 +27,9 @@ final class SvgChart {
       .sub { fill: #57606a; }
       .panel { font-size: 13px; font-weight: 600; }
       .name { text-anchor: end; }
+      .middle { text-anchor: middle; }
+      .grid { stroke: #8884; }
+      polyline { fill: none; stroke-width: 1.8; stroke-linejoin: round; }
       .best { fill: #0969da; }
       .other { fill: #afb8c1; }
       line { stroke: #24292f; }
@@ -45,24 +47,16 @@ final class SvgChart {
   private SvgChart() {}
 
   static String render(String conditions, Summary summary) {
-    List<Summary.Line> lines =
-        summary.lines().stream().filter(line -> !line.ranking().isEmpty()).toList();
+    List<Line> lines = summary.lines().stream().filter(line -> !line.ranking().isEmpty()).toList();
     int panelHeight = PANEL_HEADER + summary.contenders().size() * STEP + GAP;
     int width = COLUMNS * (PANEL_WIDTH + GAP) + GAP;
     int height = TITLE + GAP + Math.ceilDiv(lines.size(), COLUMNS) * panelHeight;
-    String title = "Storage engines: " + conditions;
-    StringBuilder svg = new StringBuilder();
-    svg.append(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %1$s %2$s\" width=\"%1$s\" height=\"%2$s\" role=\"img\" aria-label=\"%3$s\">\n"
-            .formatted(width, height, Html.escape(title)));
-    svg.append(STYLE);
-    text(svg, "title", GAP, 26, title);
-    text(
-        svg,
-        "sub",
-        GAP,
-        45,
-        "Medians, with the range of the rounds. Blue: the best, or not clearly worse. *: not Kv with default settings, or not persistent.");
+    StringBuilder svg =
+        begin(
+            width,
+            height,
+            "Storage engines: " + conditions,
+            "Medians, with the range of the rounds. Blue: the best, or not clearly worse. *: not Kv with default settings, or not persistent.");
     for (int i = 0; i < lines.size(); i++) {
       panel(
           svg,
@@ -73,17 +67,29 @@ final class SvgChart {
     return svg.append("</svg>\n").toString();
   }
 
-  private static void panel(StringBuilder svg, int x, int y, Summary.Line line) {
+  /** Returns the beginning of a chart, with its styles and titles. */
+  static StringBuilder begin(int width, int height, String title, String subtitle) {
+    StringBuilder svg = new StringBuilder();
+    svg.append(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %1$s %2$s\" width=\"%1$s\" height=\"%2$s\" role=\"img\" aria-label=\"%3$s\">\n"
+            .formatted(width, height, Html.escape(title)));
+    svg.append(STYLE);
+    text(svg, "title", GAP, 26, title);
+    text(svg, "sub", GAP, 45, subtitle);
+    return svg;
+  }
+
+  private static void panel(StringBuilder svg, int x, int y, Line line) {
     String unit = line.unit() + (line.higherIsBetter() ? "" : ", less is better");
     text(svg, "panel", x, y + 14, line.title() + " · " + unit);
-    double longest = line.ranking().stream().mapToDouble(Summary.Cell::max).max().orElseThrow();
+    double longest = line.ranking().stream().mapToDouble(Cell::max).max().orElseThrow();
     double scale = longest == 0 ? 0 : (PANEL_WIDTH - NAME_WIDTH - VALUE_WIDTH) / longest;
     int left = x + NAME_WIDTH;
     int top = y + PANEL_HEADER - 6;
-    for (Summary.Cell cell : line.cells()) {
+    for (Cell cell : line.cells()) {
       text(svg, "name", left - 8, top + 12, cell.contender());
-      long end = left + Math.round(cell.max() * scale);
-      if (cell.rounds() > 0) {
+      long end = left + (cell.isMeasured() ? Math.round(cell.max() * scale) : 0);
+      if (cell.isMeasured()) {
         String style = line.leaders().contains(cell) ? "best" : "other";
         svg.append(
             "<rect class=\"%s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\" rx=\"2\"/>\n"
@@ -92,17 +98,12 @@ final class SvgChart {
             "<line x1=\"%1$s\" x2=\"%2$s\" y1=\"%3$s\" y2=\"%3$s\"/>\n"
                 .formatted(left + Math.round(cell.min() * scale), end, top + BAR / 2));
       }
-      text(
-          svg,
-          "sub",
-          end + 6,
-          top + 12,
-          cell.failed() ? "failed" : Numbers.of(line.metric(), cell.median()));
+      text(svg, "sub", end + 6, top + 12, cell.medianText());
       top += STEP;
     }
   }
 
-  private static void text(StringBuilder svg, String style, long x, int y, String text) {
+  static void text(StringBuilder svg, String style, long x, long y, String text) {
     svg.append(
         "<text class=\"%s\" x=\"%s\" y=\"%s\">%s</text>\n"
             .formatted(style, x, y, Html.escape(text)));

@@ -8,6 +8,7 @@ import dev.quoin.kv.bench.report.Machine;
 import dev.quoin.kv.bench.report.Numbers;
 import dev.quoin.kv.bench.report.Report;
 import dev.quoin.kv.bench.run.ChildProcess;
+import dev.quoin.kv.bench.run.Rates;
 import dev.quoin.kv.bench.run.ScratchDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -106,7 +107,8 @@ public final class RegressionCommand extends BenchCommand {
     return code == OK && !slower.isEmpty() ? SLOWER : code;
   }
 
-  private boolean run(List<String> chosen, Schedule schedule, PrintWriter out) throws IOException {
+  private boolean run(List<String> chosen, Schedule schedule, PrintWriter out)
+      throws IOException, InterruptedException {
     Build old = Build.released(released);
     try (ScratchDirectory scratch = ScratchDirectory.in(data)) {
       for (String name : chosen) {
@@ -128,7 +130,7 @@ public final class RegressionCommand extends BenchCommand {
    * because one of nine loads often looks slower by chance.
    */
   private void compare(Build old, Deployment.Kind kind, Schedule schedule, Path directory)
-      throws IOException {
+      throws IOException, InterruptedException {
     IntConsumer onFork =
         fork -> progress("%s: fork %s of %s".formatted(text(kind), fork, schedule.forks()));
     Map<Probe.Load, Rates> found = schedule.run(old, kind, directory, onFork);
@@ -146,11 +148,11 @@ public final class RegressionCommand extends BenchCommand {
               text(kind),
               text(load),
               verdict(rates),
-              Numbers.count(rates.released()),
-              Numbers.count(rates.current()),
+              Numbers.count(rates.baseline()),
+              Numbers.count(rates.measured()),
               Numbers.ratio(rates.ratio()),
-              Numbers.ratio(rates.ratio() / rates.noise()),
-              Numbers.ratio(rates.ratio() * rates.noise())));
+              Numbers.ratio(rates.low()),
+              Numbers.ratio(rates.high())));
     });
   }
 

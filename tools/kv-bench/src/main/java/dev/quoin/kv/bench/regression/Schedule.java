@@ -1,15 +1,17 @@
 package dev.quoin.kv.bench.regression;
 
+import dev.quoin.kv.bench.run.Rates;
+import dev.quoin.kv.bench.run.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 
 /**
- * The schedule on which two builds alternate. Both stay up throughout a fork, and they alternate in
- * going first, so that a drift in the machine's speed favors neither.
+ * The schedule on which two builds take {@link Turns}. Both stay up throughout a fork.
  *
  * @param flags the flags of every JVM
  * @param forks the number of times that all processes are started
@@ -24,7 +26,8 @@ record Schedule(List<String> flags, int forks, int runs, double seconds, double 
    * code differently.
    */
   Map<Probe.Load, Rates> run(
-      Build released, Deployment.Kind kind, Path directory, IntConsumer onFork) throws IOException {
+      Build released, Deployment.Kind kind, Path directory, IntConsumer onFork)
+      throws IOException, InterruptedException {
     Map<Probe.Load, Rates> all = new EnumMap<>(Probe.Load.class);
     for (int fork = 1; fork <= forks; fork++) {
       onFork.accept(fork);
@@ -38,7 +41,7 @@ record Schedule(List<String> flags, int forks, int runs, double seconds, double 
           if (forks == 1) {
             all.put(load, rates);
           } else {
-            all.computeIfAbsent(load, _ -> new Rates()).add(rates.released(), rates.current());
+            all.computeIfAbsent(load, _ -> new Rates()).add(rates.baseline(), rates.measured());
           }
         }
       }
@@ -47,15 +50,18 @@ record Schedule(List<String> flags, int forks, int runs, double seconds, double 
   }
 
   private Rates alternate(Deployment old, Deployment current, Probe.Load load, double length)
-      throws IOException {
+      throws IOException, InterruptedException {
+    List<Double> before = new ArrayList<>();
+    List<Double> after = new ArrayList<>();
+    Turns.take(
+        List.<Turns.Taker>of(
+            turn -> before.add(old.measure(load, turn)),
+            turn -> after.add(current.measure(load, turn))),
+        runs,
+        length);
     Rates rates = new Rates();
     for (int i = 0; i < runs; i++) {
-      if (i % 2 == 0) {
-        rates.add(old.measure(load, length), current.measure(load, length));
-      } else {
-        double first = current.measure(load, length);
-        rates.add(old.measure(load, length), first);
-      }
+      rates.add(before.get(i), after.get(i));
     }
     return rates;
   }

@@ -37,6 +37,8 @@ public final class JsonReport {
       json.writeStartObject();
       json.writeStringProperty("name", ratio.name());
       ResultJson.number(json, "value", ratio.value());
+      ResultJson.number(json, "low", ratio.rates().low());
+      ResultJson.number(json, "high", ratio.rates().high());
       json.writeStringProperty("detail", ratio.detail());
       json.writeEndObject();
     }

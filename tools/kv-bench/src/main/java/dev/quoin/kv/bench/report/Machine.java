@@ -58,7 +58,7 @@ public final class Machine {
     // Each call reports the load since the one before.
     DoubleSupplier others = () -> system.getCpuLoad() - system.getProcessCpuLoad();
     var _ = others.getAsDouble();
-    Thread.sleep(500);
+    Thread.sleep(250);
     return others.getAsDouble() > 0.25;
   }
 

@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.report;
 
 import dev.quoin.kv.bench.run.Metric;
+import dev.quoin.kv.bench.run.Rates;
 import java.util.Locale;
 
 /** Formats numbers for reports. NaN is shown as a dash. */
@@ -46,5 +47,18 @@ public final class Numbers {
   /** Formats a ratio, such as {@code 1.25x}. */
   public static String ratio(double value) {
     return Double.isNaN(value) ? NONE : digits(value) + "x";
+  }
+
+  /** Formats a ratio with its range, such as {@code 1.25x (1.10–1.42)}. */
+  public static String ratio(Rates rates) {
+    if (Double.isNaN(rates.ratio())) {
+      return NONE;
+    }
+    return "%s (%s)"
+        .formatted(
+            ratio(rates.ratio()),
+            Double.isNaN(rates.noise())
+                ? "once"
+                : digits(rates.low()) + "–" + digits(rates.high()));
   }
 }

@@ -112,9 +112,10 @@ public final class Report {
 
   /** Adds a table of ratios, unless there are none. */
   public Report ratios(List<Ratio> ratios) {
-    List<List<String>> rows = new ArrayList<>(List.of(List.of("comparison", "ratio", "values")));
+    List<List<String>> rows =
+        new ArrayList<>(List.of(List.of("comparison", "ratio (95 % range)", "values")));
     ratios.stream()
-        .map(ratio -> List.of(ratio.name(), Numbers.ratio(ratio.value()), ratio.detail()))
+        .map(ratio -> List.of(ratio.name(), Numbers.ratio(ratio.rates()), ratio.detail()))
         .distinct()
         .forEach(rows::add);
     return ratios.isEmpty() ? this : title("ratios").table(rows);
@@ -141,7 +142,8 @@ public final class Report {
 
   /** A table. Numeric columns are right-aligned, and columns without any value are omitted. */
   record Table(List<List<String>> rows, boolean grouped) implements Part {
-    private static final Pattern NUMERIC = Pattern.compile("-?\\d\\S*( +[±(]\\S+)?|—|failed|");
+    private static final Pattern NUMERIC =
+        Pattern.compile("-?\\d\\S*( +[±(]\\S+)?|—|failed|behind|");
 
     int[] shownColumns() {
       return IntStream.range(0, rows.get(0).size())

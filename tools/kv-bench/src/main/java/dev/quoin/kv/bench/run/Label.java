@@ -16,7 +16,6 @@ public enum Label {
   VALUE_BYTES("valueBytes", "value bytes"),
   DURABILITY("durability", "durability"),
   THREADS("threads", "thr"),
-  READ_PERCENT("readPercent", "reads %"),
   /** How a store differs from an engine that is used through {@code Kv} with default settings. */
   CAVEAT("caveat", "caveat");
 

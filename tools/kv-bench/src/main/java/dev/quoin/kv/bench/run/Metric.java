@@ -19,6 +19,18 @@ public enum Metric {
   SLOWEST_SHARE("slowestShare", "slowest / mean", Unit.RATIO),
 
   // Embedded stores.
+  READ_P50("readP50Micros", "read p50", Unit.PLAIN),
+  READ_P99("readP99Micros", "read p99", Unit.PLAIN),
+  READ_P999("readP999Micros", "read p99.9", Unit.PLAIN),
+  READ_MAX("readMaxMicros", "read max", Unit.PLAIN),
+  WRITE_P50("writeP50Micros", "write p50", Unit.PLAIN),
+  WRITE_P99("writeP99Micros", "write p99", Unit.PLAIN),
+  WRITE_P999("writeP999Micros", "write p99.9", Unit.PLAIN),
+  WRITE_MAX("writeMaxMicros", "write max", Unit.PLAIN),
+  /** The number of rounds in which the store could not keep up with a fixed rate. */
+  BEHIND("roundsBehind", "behind", Unit.TOTAL),
+  /** The end of the interval that a point of a timeline covers, from the start of its workload. */
+  ELAPSED("elapsedSeconds", "second", Unit.PLAIN),
   /** The bytes that the calling threads allocate per operation. */
   ALLOCATED("allocatedBytesPerOp", "B/op", Unit.COUNT),
   /** The bytes allocated per operation, excluding the returned value's array. */
@@ -42,6 +54,8 @@ public enum Metric {
   APPARENT("apparentBytes", "files MiB", Unit.MIB),
   /** Space amplification: bytes on disk per byte of live keys and values. */
   AMPLIFICATION("diskPerLiveByte", "disk/live", Unit.PLAIN),
+  /** Write amplification: the bytes that the process writes to the disk per byte that is put. */
+  WRITTEN("writtenPerBytePut", "written/put", Unit.PLAIN),
   /** The data that the whole process reads from the disk per operation. */
   READ("readKibPerOp", "read KiB", Unit.PLAIN),
   INDEX("indexBytesPerKey", "idx B/key", Unit.PLAIN),

@@ -34,6 +34,16 @@ public final class Phase {
 
     /** Checks the outcome of the operation that ran in {@code slot}. */
     default void verify(int slot) {}
+
+    /**
+     * Takes the times of the operation in {@code slot}, and returns its latency.
+     *
+     * @param began the {@link System#nanoTime} before {@link #run}
+     * @param ended that after it
+     */
+    default long latency(int slot, long began, long ended) {
+      return ended - began;
+    }
   }
 
   /** The largest chunk. */
@@ -115,7 +125,7 @@ public final class Phase {
     private final long count;
     private final Operations operations;
     private final Histogram latencies = new Histogram(3);
-    private final long[] nanos = new long[chunk];
+    private final long[] clock = new long[chunk + 1];
     private long done;
     private long busyNanos;
     private long allocatedBytes;
@@ -147,22 +157,20 @@ public final class Phase {
         }
         preparingCpuNanos += THREADS.getCurrentThreadCpuTime() - cpu;
         long allocated = THREADS.getCurrentThreadAllocatedBytes();
-        long begin = System.nanoTime();
-        last = begin;
+        clock[0] = System.nanoTime();
         int ran = 0;
         do {
           operations.run(ran);
-          long now = System.nanoTime();
-          nanos[ran++] = now - last;
-          last = now;
+          last = System.nanoTime();
+          clock[++ran] = last;
         } while (ran < size && last - start < capNanos);
         allocatedBytes += THREADS.getCurrentThreadAllocatedBytes() - allocated;
-        busyNanos += last - begin;
+        busyNanos += last - clock[0];
         done += ran;
         cpu = THREADS.getCurrentThreadCpuTime();
         for (int slot = 0; slot < ran; slot++) {
           operations.verify(slot);
-          latencies.recordValue(nanos[slot]);
+          latencies.recordValue(operations.latency(slot, clock[slot], clock[slot + 1]));
         }
         preparingCpuNanos += THREADS.getCurrentThreadCpuTime() - cpu;
       }
@@ -198,6 +206,20 @@ public final class Phase {
           gcMillis * 1e6 / Math.max(1, wall),
           Math.max(0, cpu - preparing),
           all);
+    }
+
+    /** Returns the totals of this phase and another. */
+    public Totals plus(Totals other) {
+      Histogram both = latencies.copy();
+      both.add(other.latencies);
+      double total = seconds + other.seconds;
+      return new Totals(
+          calls + other.calls,
+          total,
+          allocatedBytes + other.allocatedBytes,
+          total == 0 ? 0 : (gcShare * seconds + other.gcShare * other.seconds) / total,
+          cpuNanos + other.cpuNanos,
+          both);
     }
 
     /** Returns these totals without time that a single thread has spent on checks. */

@@ -44,6 +44,11 @@ public final class Rounds {
 
   /** Records a result of the current round. */
   public void add(Result result) {
+    add(round, result);
+  }
+
+  /** Records a result of the given round. */
+  public void add(int round, Result result) {
     if (round > 0) {
       results.add(new Result(result.labels(), round, result.metrics(), result.problem()));
     }
@@ -56,6 +61,11 @@ public final class Rounds {
   /** Returns the results that have all the given labels. */
   public List<Result> matching(Map<Label, ?> labels) {
     return results.stream().filter(result -> result.matches(labels)).toList();
+  }
+
+  /** Returns the results that a median combines. */
+  public List<Result> behind(Result median) {
+    return results.stream().filter(result -> result.labels().equals(median.labels())).toList();
   }
 
   /** Returns whether no result has a problem. */

@@ -46,15 +46,19 @@ final class TransportRatios {
     Result resp = cell(TransportComparison.RESP, engine, model, operation, connections, pipeline);
     Result redis = cell(TransportComparison.REDIS, NONE, NONE, operation, connections, pipeline);
     if (resp.ran() && redis.ran()) {
-      ratios.add(Ratio.of(load + "resp / redis", Metric.RATE, resp, redis));
+      ratios.add(Ratio.of(load + "resp / redis", Metric.RATE, rounds, resp, redis));
     }
     Result binary =
         cell(TransportComparison.NATIVE, engine, model, operation, connections, pipeline);
     if (binary.ran() && resp.ran() && pipeline > 1) {
-      ratios.add(Ratio.of(load + "native / resp", Metric.RATE, binary, resp));
+      ratios.add(Ratio.of(load + "native / resp", Metric.RATE, rounds, binary, resp));
       ratios.add(
           Ratio.of(
-              load + "native / resp, server CPU time per op", Metric.SERVER_CPU, binary, resp));
+              load + "native / resp, server CPU time per op",
+              Metric.SERVER_CPU,
+              rounds,
+              binary,
+              resp));
     }
   }
 

@@ -1,13 +1,9 @@
 package dev.quoin.kv.bench.workload;
 
 import dev.quoin.kv.bench.contender.Contender;
-import dev.quoin.kv.bench.run.ChildProcess;
-import dev.quoin.kv.bench.run.Metric;
+import dev.quoin.kv.bench.run.ProcessUsage;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.spi.storage.Durability;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -29,20 +25,14 @@ public final class AgedStore {
     trial.attempt(
         Row.AGED,
         () -> {
-          double heap = heapBytes();
-          double anonymous = anonymousBytes();
+          ProcessUsage.Memory empty = ProcessUsage.memory();
           Contender store = trial.create(trial.plan.durability());
           trial.step("aging a store");
           for (int version = 1; version <= VERSIONS; version++) {
             trial.writeInBulk(store, shuffledRuns(trial, version), 0, version);
           }
           trial.verify(store, ordinal -> VERSIONS);
-          // The whole heap is resident from the start, so only native memory adds to the second.
-          Result memory =
-              Result.EMPTY
-                  .with(Metric.HEAP, Math.max(0, heapBytes() - heap))
-                  .with(Metric.NATIVE, Math.max(0, anonymousBytes() - anonymous));
-          trial.emit(Row.AGED, trial.sized(store, memory));
+          trial.emit(Row.AGED, trial.sized(store, empty.addGrowthTo(Result.EMPTY)));
         });
   }
 
@@ -65,15 +55,5 @@ public final class AgedStore {
     long runs = trial.data.entries() / RUN_KEYS;
     Permutation order = new Permutation(runs, Permutation.mix(trial.plan.seed() + version));
     return i -> i < runs * RUN_KEYS ? order.at(i / RUN_KEYS) * RUN_KEYS + i % RUN_KEYS : i;
-  }
-
-  private static double heapBytes() {
-    MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-    memory.gc();
-    return (double) memory.getHeapMemoryUsage().getUsed();
-  }
-
-  private static double anonymousBytes() throws IOException {
-    return ChildProcess.anonymousBytes(ProcessHandle.current().pid());
   }
 }

@@ -5,10 +5,8 @@ import dev.quoin.kv.bench.run.Phase;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.LongToIntFunction;
 import java.util.function.LongUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** The operations that the workloads run on a store. */
 final class Calls {
@@ -146,45 +144,30 @@ final class Calls {
     };
   }
 
-  /** Returns a random mix of reads and writes of existing keys. The writes store version 2. */
-  static Phase.Operations mixed(
-      Contender store, Dataset data, Ledger ledger, int readPercent, long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
-    return new Gets(store, data, ledger::version, 2, index -> random.nextLong(data.entries())) {
-      private final @Nullable Object[] values = new @Nullable Object[Phase.CHUNK];
-
+  /** Returns operations that go on with those of an earlier phase, at index {@code first}. */
+  static Phase.Operations from(long first, Phase.Operations operations) {
+    return new Phase.Operations() {
       @Override
       public void prepare(int slot, long index) {
-        super.prepare(slot, index);
-        boolean read = random.nextInt(100) < readPercent;
-        values[slot] =
-            read ? null : store.value(data.value(ordinals[slot], 2), data.expires(ordinals[slot]));
+        operations.prepare(slot, first + index);
       }
 
       @Override
       public void run(int slot) throws IOException {
-        Object value = values[slot];
-        if (value == null) {
-          super.run(slot);
-        } else {
-          store.put(keys[slot], value);
-        }
+        operations.run(slot);
       }
 
       @Override
       public void verify(int slot) {
-        if (values[slot] == null) {
-          super.verify(slot);
-        } else {
-          ledger.record(ordinals[slot], 2);
-        }
+        operations.verify(slot);
       }
     };
   }
 
   /** Returns reads of two keys in one call. They must run in chunks of one. */
   static Phase.Operations pairs(Contender store, Dataset data, Ledger ledger, Permutation order) {
-    return new Gets(store, data, ledger::version, 0, i -> order.at(i % data.entries())) {
+    return new Gets(
+        store, data, ledger::version, ledger::version, i -> order.at(i % data.entries())) {
       @Override
       public void prepare(int slot, long index) {
         super.prepare(0, 2 * index);
@@ -214,7 +197,7 @@ final class Calls {
   /** Reads of keys that were written. The results are verified after the clock has stopped. */
   static class Gets implements Phase.Operations, Contender.ValueSink {
     final Object[] keys = new Object[Phase.CHUNK];
-    final long[] ordinals = new long[Phase.CHUNK];
+    private final long[] ordinals = new long[Phase.CHUNK];
     private final byte[][] arrays = new byte[Phase.CHUNK][];
     private final int[] offsets = new int[Phase.CHUNK];
     private final int[] lengths = new int[Phase.CHUNK];
@@ -222,7 +205,7 @@ final class Calls {
     private final Dataset data;
     private final int[] oldest = new int[Phase.CHUNK];
     private final LongToIntFunction expected;
-    private final int newest;
+    private final LongToIntFunction newest;
     private final LongUnaryOperator order;
     int current;
 
@@ -230,13 +213,13 @@ final class Calls {
      * Creates the reads.
      *
      * @param expected returns a key's version, as a {@link Ledger} does
-     * @param newest the highest version that a concurrent write may store, or 0
+     * @param newest returns the highest version that a concurrent write may have stored
      */
     Gets(
         Contender store,
         Dataset data,
         LongToIntFunction expected,
-        int newest,
+        LongToIntFunction newest,
         LongUnaryOperator order) {
       this.store = store;
       this.data = data;
@@ -276,14 +259,11 @@ final class Calls {
           throw new IllegalStateException(
               "key " + data.name(ordinal) + " was deleted, but has a value");
         }
-      } else if (lengths[slot] < 0) {
-        throw new IllegalStateException(
-            "key " + data.name(ordinal) + " was written, but has no value");
       } else {
         data.check(
             ordinal,
             oldest[slot],
-            Math.max(oldest[slot], newest),
+            Math.max(oldest[slot], newest.applyAsInt(ordinal)),
             arrays[slot],
             offsets[slot],
             lengths[slot]);

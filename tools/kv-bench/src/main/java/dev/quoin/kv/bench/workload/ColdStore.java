@@ -3,10 +3,9 @@ package dev.quoin.kv.bench.workload;
 import dev.quoin.kv.bench.contender.Contender;
 import dev.quoin.kv.bench.run.Metric;
 import dev.quoin.kv.bench.run.Phase;
+import dev.quoin.kv.bench.run.ProcessUsage;
 import dev.quoin.kv.bench.run.Result;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
@@ -74,16 +73,16 @@ public final class ColdStore {
 
   private void gets(Row row, LongUnaryOperator order) throws Exception {
     trial.step(row.text());
-    Phase.Operations gets = new Calls.Gets(store, data, ledger::version, 0, order);
+    Phase.Operations gets = new Calls.Gets(store, data, ledger::version, ledger::version, order);
     phase().run(Phase.FOREVER, _ -> gets);
-    long before = bytesRead();
+    double before = ProcessUsage.bytesRead();
     emit(row, phase().run(Phase.FOREVER, _ -> gets).result(1, 0), before);
   }
 
   private void overwrites() throws Exception {
     trial.step(Row.COLD_OVERWRITE.text());
     Permutation order = trial.shuffled(1);
-    long before = bytesRead();
+    double before = ProcessUsage.bytesRead();
     Phase.Totals puts =
         phase().run(data.entries(), _ -> Calls.puts(store, data, ledger, 2, order::at));
     emit(Row.COLD_OVERWRITE, puts.result(1, 0), before);
@@ -93,7 +92,7 @@ public final class ColdStore {
   private void scan() throws IOException {
     trial.step(Row.COLD_SCAN.text());
     ScanCheck check = ScanCheck.all(data, ledger, trial.kind.ordered(), false);
-    long before = bytesRead();
+    double before = ProcessUsage.bytesRead();
     long start = System.nanoTime();
     store.scan(false, check);
     check.end();
@@ -106,22 +105,10 @@ public final class ColdStore {
     emit(Row.COLD_SCAN, result, before);
   }
 
-  private void emit(Row row, Result result, long bytesBefore) {
-    long bytes = bytesRead() - bytesBefore;
+  private void emit(Row row, Result result, double bytesBefore) {
+    double bytes = ProcessUsage.bytesRead() - bytesBefore;
     hasCounted |= bytes > 0;
-    double kib = (double) bytes / 1024 / result.get(Metric.MEASURED);
+    double kib = bytes / 1024 / result.get(Metric.MEASURED);
     trial.emit(row, result.with(Metric.READ, hasCounted ? kib : Double.NaN));
-  }
-
-  /** Returns what all threads of this process have read from the disk, or 0 if that is unknown. */
-  private static long bytesRead() {
-    try {
-      return Files.readAllLines(Path.of("/proc/self/io")).stream()
-          .filter(line -> line.startsWith("read_bytes:"))
-          .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-          .sum();
-    } catch (IOException notLinux) {
-      return 0;
-    }
   }
 }

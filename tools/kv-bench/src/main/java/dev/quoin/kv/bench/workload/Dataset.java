@@ -17,6 +17,11 @@ public interface Dataset {
 
   int maxValueBytes();
 
+  /** Returns whether all keys, and all values, have the same size. */
+  default boolean isUniform() {
+    return false;
+  }
+
   /** Returns a new array with the key of an ordinal. */
   byte[] key(long ordinal);
 
@@ -40,8 +45,14 @@ public interface Dataset {
   /** Returns the same data with at most {@code count} entries. */
   Dataset first(long count);
 
-  /** Throws unless the bytes are one of the versions from {@code oldest} to {@code newest}. */
+  /**
+   * Throws unless the bytes are one of the versions from {@code oldest} to {@code newest}. A length
+   * below 0 stands for an absent key.
+   */
   default void check(long ordinal, int oldest, int newest, byte[] array, int offset, int length) {
+    if (length < 0) {
+      throw new IllegalStateException("key " + name(ordinal) + " was written, but has no value");
+    }
     for (int version = oldest; version <= newest; version++) {
       if (isValue(ordinal, version, array, offset, length)) {
         return;

@@ -28,17 +28,17 @@ public final class GeneratedData implements Dataset {
 
   private final long entries;
   private final int keyBytes;
-  private final int valueBytes;
+  private final ValueSizes sizes;
   private final long seed;
   private final byte[] random;
 
   /** Creates a data set, which is determined by the arguments. */
-  public GeneratedData(long entries, int keyBytes, int valueBytes, long seed) {
+  public GeneratedData(long entries, int keyBytes, ValueSizes sizes, long seed) {
     this.entries = entries;
     this.keyBytes = keyBytes;
-    this.valueBytes = valueBytes;
+    this.sizes = sizes;
     this.seed = seed;
-    this.random = new byte[valueBytes + BLOCKS * 64];
+    this.random = new byte[sizes.max() + BLOCKS * 64];
     new Random(seed).nextBytes(random);
     for (int at = 0; at + 64 <= random.length; at += 64) {
       System.arraycopy(random, at, random, at + 32, 32);
@@ -57,12 +57,17 @@ public final class GeneratedData implements Dataset {
 
   @Override
   public int valueBytes() {
-    return valueBytes;
+    return sizes.mean();
   }
 
   @Override
   public int maxValueBytes() {
-    return valueBytes;
+    return sizes.max();
+  }
+
+  @Override
+  public boolean isUniform() {
+    return sizes.min() == sizes.max();
   }
 
   @Override
@@ -98,10 +103,15 @@ public final class GeneratedData implements Dataset {
   @Override
   public byte[] value(long ordinal, int version) {
     int from = block(ordinal, version);
-    byte[] value = Arrays.copyOfRange(random, from, from + valueBytes);
+    byte[] value = Arrays.copyOfRange(random, from, from + size(ordinal, version));
     LONG.set(value, 0, ordinal);
     LONG.set(value, 8, (long) version);
     return value;
+  }
+
+  private int size(long ordinal, int version) {
+    long choice = Permutation.mix(ordinal * 31 + version) >>> Integer.SIZE;
+    return sizes.min() + (int) (choice % (sizes.max() - sizes.min() + 1L));
   }
 
   private static int block(long ordinal, int version) {
@@ -111,7 +121,7 @@ public final class GeneratedData implements Dataset {
   @Override
   public boolean isValue(long ordinal, int version, byte[] array, int offset, int length) {
     int from = block(ordinal, version);
-    return length == valueBytes
+    return length == size(ordinal, version)
         && (long) LONG.get(array, offset) == ordinal
         && (long) LONG.get(array, offset + 8) == version
         && Arrays.equals(array, offset + 16, offset + length, random, from + 16, from + length);
@@ -119,6 +129,6 @@ public final class GeneratedData implements Dataset {
 
   @Override
   public Dataset first(long count) {
-    return new GeneratedData(Math.min(count, entries), keyBytes, valueBytes, seed);
+    return new GeneratedData(Math.min(count, entries), keyBytes, sizes, seed);
   }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /** The workloads that run on a fully loaded store. */
 final class LoadedStore {
@@ -46,39 +47,23 @@ final class LoadedStore {
 
   void run() throws Exception {
     Permutation order = trial.shuffled(2);
-    if (plan.has(Row.GET)) {
-      trial.step("get, shuffled");
-      // Warm up the page cache and the store's caches before measuring.
-      trial.phase(Row.GET).run(operations / 10, t -> gets(trial.shuffled(3)));
-      Phase.Totals gets = trial.phase(Row.GET).run(operations, t -> gets(order));
-      trial.emit(Row.GET, gets.result(1, array(data.valueBytes())));
-    }
-    if (plan.has(Row.MISS)) {
-      trial.step("miss");
-      Phase.Totals misses =
-          trial.phase(Row.MISS).run(operations, t -> Calls.misses(store, data, order));
-      trial.emit(Row.MISS, misses.result(1, 0));
-    }
-    if (plan.has(Row.SHORT_SCAN)) {
-      trial.step(Row.SHORT_SCAN.text());
-      trial.attempt(Row.SHORT_SCAN, () -> shortScans(order));
-    }
     if (plan.has(Row.SCAN)) {
       scans(Row.SCAN, Row.SCAN_REVERSE);
       trial.step("settle");
       emitSettled(Row.SETTLE, settle());
       scans(Row.SCAN_SETTLED, Row.SCAN_REVERSE_SETTLED);
+    } else if (Stream.of(Row.GET, Row.MISS, Row.SHORT_SCAN).anyMatch(plan::has)) {
+      trial.step("settle");
+      store.settle();
     }
-    if (plan.has(Row.MIXED)) {
-      trial.step("mixed");
-      Phase.Totals calls =
-          trial
-              .phase(Row.MIXED)
-              .run(
-                  operations,
-                  t -> Calls.mixed(store, data, ledger, plan.readPercent(), plan.seed() * 100 + t));
-      trial.verify(store, ledger::version);
-      trial.emit(Row.MIXED, calls.result(1, array(data.valueBytes()) * plan.readPercent() / 100));
+    if (plan.has(Row.GET)) {
+      readInTurns(Row.GET, gets(order), trial.chunk(), array(data.valueBytes()));
+    }
+    if (plan.has(Row.MISS)) {
+      readInTurns(Row.MISS, Calls.misses(store, data, order), trial.chunk(), 0);
+    }
+    if (plan.has(Row.SHORT_SCAN)) {
+      trial.attempt(Row.SHORT_SCAN, () -> shortScans(order));
     }
     if (plan.has(Row.OVERWRITE)) {
       overwrite();
@@ -124,14 +109,27 @@ final class LoadedStore {
 
   private void shortScans(Permutation order) throws Exception {
     trial.requireOrder();
-    Phase.Totals scans =
-        new Phase(1, Math.max(1, trial.chunk() / SHORT_SCAN_ENTRIES), plan.capNanos() / 2)
-            .run(
-                operations / 2,
-                t -> Calls.shortScans(store, data, ledger, SHORT_SCAN_ENTRIES, order));
-    trial.emit(
+    readInTurns(
         Row.SHORT_SCAN,
-        scans.result(1, SHORT_SCAN_ENTRIES * (array(data.valueBytes()) + array(data.keyBytes()))));
+        Calls.shortScans(store, data, ledger, SHORT_SCAN_ENTRIES, order),
+        Math.max(1, trial.chunk() / SHORT_SCAN_ENTRIES),
+        SHORT_SCAN_ENTRIES * (array(data.valueBytes()) + array(data.keyBytes())));
+  }
+
+  /** Measures reads of the compacted store, in turns with the other contenders. */
+  private void readInTurns(Row row, Phase.Operations reads, int chunk, double returnedBytes)
+      throws Exception {
+    trial.step(row.text());
+    // Compaction has replaced the files, so the store's caches are empty.
+    long warmed = new Phase(1, chunk, plan.capNanos() / 2).run(operations, _ -> reads).calls();
+    Phase.Totals totals =
+        trial.inTurns(
+            row,
+            plan.capSeconds(),
+            (seconds, earlier) ->
+                new Phase(1, chunk, (long) (seconds * 1e9))
+                    .run(Phase.FOREVER, _ -> Calls.from(warmed + earlier, reads)));
+    trial.emit(row, totals.result(1, returnedBytes));
   }
 
   /** Measures the reopening of the store, which the caller has closed. */
@@ -144,7 +142,8 @@ final class LoadedStore {
   }
 
   private Phase.Operations gets(Permutation order, int newest) {
-    return new Calls.Gets(store, data, ledger::version, newest, i -> order.at(i % data.entries()));
+    return new Calls.Gets(
+        store, data, ledger::version, _ -> newest, i -> order.at(i % data.entries()));
   }
 
   /** Returns the heap size of an array: a 16-byte header plus the content, aligned to 8 bytes. */

@@ -28,7 +28,7 @@ public enum Row {
   SEQPUT("seqput", PWRITE),
   /** Puts in random order into an empty store. */
   PUT("put", PWRITE),
-  /** Reads of every key, in a different random order from the puts. */
+  /** Reads of a compacted store, in a different random order from the puts. */
   GET("get", MAP_READ),
   /** Reads of missing keys that sort between the existing ones. */
   MISS("miss", null),
@@ -42,8 +42,15 @@ public enum Row {
   SETTLE("scan", null),
   SCAN_SETTLED("scan", MAP_SCAN),
   SCAN_REVERSE_SETTLED("scan", MAP_SCAN),
-  /** A mix of reads and writes of existing keys, on several threads. */
+  /** The user's {@link Mix}, by default of gets and puts. */
   MIXED("mixed", null),
+  /** The mixes that are YCSB's core workloads. */
+  A("a", null),
+  B("b", null),
+  C("c", null),
+  D("d", null),
+  E("e", null),
+  F("f", null),
   /** Batches of ten shuffled puts into an empty store. Rates count keys; latencies, batches. */
   BATCH("batch", PWRITE),
   /** Synced puts from one thread. */
@@ -82,6 +89,8 @@ public enum Row {
   /** A failure outside the other rows. */
   RUN(null, null);
 
+  public static final List<Row> YCSB = List.of(A, B, C, D, E, F);
+
   private final @Nullable String workload;
   private final @Nullable Row floor;
 
@@ -109,6 +118,10 @@ public enum Row {
   /** Returns the baseline that this row is compared with, if there is one. */
   public @Nullable Row floor() {
     return floor;
+  }
+
+  public boolean isMix() {
+    return this == MIXED || YCSB.contains(this);
   }
 
   public boolean isIn(Collection<String> workloads) {

@@ -7,8 +7,6 @@ import java.util.List;
 /**
  * How to run the selected workloads.
  *
- * @param threads the number of threads in the mixed workload
- * @param readPercent the share of reads in the mixed workload
  * @param workloads a subset of the keys of {@link Row#workloads}
  * @param warmupKeys the number of keys in the unmeasured warm-up run
  * @param capSeconds the time limit per workload; if loading reaches it, the remaining keys are
@@ -18,8 +16,6 @@ import java.util.List;
  */
 public record RunPlan(
     Durability durability,
-    int threads,
-    int readPercent,
     List<String> workloads,
     long warmupKeys,
     double capSeconds,
@@ -30,8 +26,6 @@ public record RunPlan(
   RunPlan warmUp() {
     return new RunPlan(
         durability,
-        threads,
-        readPercent,
         workloads,
         0,
         Math.min(capSeconds / 5, 0.06),

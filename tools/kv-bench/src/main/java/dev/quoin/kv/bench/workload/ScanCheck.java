@@ -16,8 +16,7 @@ final class ScanCheck implements Contender.EntrySink {
   private static final int MAX_PENDING_BYTES = 256 << 10;
 
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-  private record Scanned(
-      byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length) {}
+  record Scanned(byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length) {}
 
   private final Dataset data;
   private final Ledger ledger;

@@ -1,27 +1,29 @@
 package dev.quoin.kv.bench.workload;
 
 import dev.quoin.kv.bench.contender.Contender;
-import dev.quoin.kv.bench.run.Metric;
 import dev.quoin.kv.bench.run.Phase;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.spi.storage.Durability;
-import java.io.IOException;
 import java.util.DoubleSummaryStatistics;
+import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Runs the selected workloads on one contender, sequentially, in this process.
+ * Runs the selected workloads other than the mixes on one contender, in this process.
  *
- * <p>One store is loaded in random order and then used for the reads, scans, compaction, mixed
- * workload, overwrites and reopening. Sequential puts, batches, the queue and durable puts each get
- * a new, empty store. Every value read is verified, and every write is read back.
+ * <p>One store is loaded in random order and then used for the scans, compaction, reads, overwrites
+ * and reopening. Sequential puts, batches, the queue and durable puts each get a new, empty store.
+ * Every value read is verified, and every write is read back.
  */
 public final class StoreRun {
   private static final int BATCH = 10;
   private static final int DURABLE_CHUNK = 2;
   private static final int LOAD_CAPS = 3;
   private static final int MAX_WARM_UPS = 6;
+
+  /** No further pass of the warm-up begins after this many times the limit of a workload. */
+  private static final int WARM_UP_CAPS = 40;
 
   /** The gain in the geometric mean of all rates below which the warm-up ends. */
   private static final double STEADY = 1.1;
@@ -34,6 +36,11 @@ public final class StoreRun {
     this.trial = trial;
     this.plan = trial.plan;
     this.data = trial.data;
+  }
+
+  /** Returns whether this class measures a row. The others need processes of their own. */
+  public static boolean runs(Row row) {
+    return !row.isMix() && !row.isIn(List.of("aged", "cold"));
   }
 
   /** Warms up with a part of the data, then runs the workloads. */
@@ -51,11 +58,13 @@ public final class StoreRun {
   /** Repeats all workloads until a pass is hardly faster than the one before. */
   private static void warmUp(Trial trial) throws Exception {
     double previous = 0;
+    long start = System.nanoTime();
     for (int pass = 0; pass < MAX_WARM_UPS && !trial.hasFailed(); pass++) {
       DoubleSummaryStatistics logarithms = new DoubleSummaryStatistics();
       run(trial.warmUp(rate -> logarithms.accept(Math.log(rate))));
       double meanRate = Math.exp(logarithms.getAverage());
-      if (meanRate < STEADY * previous) {
+      if (meanRate < STEADY * previous
+          || System.nanoTime() - start > WARM_UP_CAPS * trial.plan.capNanos()) {
         return;
       }
       previous = meanRate;
@@ -69,7 +78,6 @@ public final class StoreRun {
             Row.GET,
             Row.MISS,
             Row.SCAN,
-            Row.MIXED,
             Row.OVERWRITE,
             Row.REOPEN,
             Row.SHORT_SCAN,
@@ -98,7 +106,7 @@ public final class StoreRun {
           trial
               .phase(Row.SEQPUT)
               .run(data.entries(), t -> Calls.puts(store, data, ledger, 1, i -> i));
-      emitVerified(Row.SEQPUT, flushed(store, puts.result(1, 0)), store, ledger);
+      emitVerified(Row.SEQPUT, Trial.flushed(store, puts.result(1, 0)), store, ledger);
     }
   }
 
@@ -111,7 +119,7 @@ public final class StoreRun {
               .run(
                   Math.ceilDiv(data.entries(), BATCH),
                   t -> Calls.batches(store, data, ledger, BATCH, order));
-      emitVerified(Row.BATCH, flushed(store, batches.result(BATCH, 0)), store, ledger);
+      emitVerified(Row.BATCH, Trial.flushed(store, batches.result(BATCH, 0)), store, ledger);
     }
   }
 
@@ -142,11 +150,6 @@ public final class StoreRun {
     trial.emit(row, result);
   }
 
-  private static Result flushed(Contender store, Result result) throws IOException {
-    long start = System.nanoTime();
-    return store.sync() ? result.with(Metric.FLUSH, (System.nanoTime() - start) / 1e9) : result;
-  }
-
   /** Loads a store in random order and runs the workloads that need a full store. */
   private void loadedStore() throws Exception {
     Ledger ledger = new Ledger(data);
@@ -169,7 +172,7 @@ public final class StoreRun {
     Result result = puts.result(1, 0);
     try {
       trial.writeInBulk(store, order::at, puts.calls(), 1);
-      result = trial.sized(store, flushed(store, result));
+      result = trial.sized(store, Trial.flushed(store, result));
       LongStream.range(0, data.entries()).forEach(ordinal -> ledger.record(ordinal, 1));
       trial.verify(store, ledger::version);
     } finally {

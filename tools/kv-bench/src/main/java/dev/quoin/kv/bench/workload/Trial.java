@@ -21,6 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongToIntFunction;
 import java.util.function.LongUnaryOperator;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** One contender in this process: opens its stores, and labels and reports its results. */
 public final class Trial {
@@ -43,10 +45,17 @@ public final class Trial {
     void run() throws Exception;
   }
 
+  /** One turn of a workload, whose earlier turns have made {@code earlierCalls}. */
+  interface Turn {
+    Phase.Totals take(double seconds, long earlierCalls) throws IOException, InterruptedException;
+  }
+
   final ContenderKind kind;
   final RunPlan plan;
   final Dataset data;
+  private final @Nullable Mix mix;
   private final Path directory;
+  private final Referee referee;
   private final Consumer<String> progress;
   private final Consumer<Result> results;
   private String lastStep = "opening the store";
@@ -56,6 +65,7 @@ public final class Trial {
   /**
    * Creates a trial.
    *
+   * @param mix the mix, if this trial is for a {@link MixRun}
    * @param directory an existing directory for the stores
    * @param progress receives one line per step
    * @param results receives each row as soon as it is measured
@@ -64,13 +74,17 @@ public final class Trial {
       ContenderKind kind,
       RunPlan plan,
       Dataset data,
+      @Nullable Mix mix,
       Path directory,
+      Referee referee,
       Consumer<String> progress,
       Consumer<Result> results) {
     this.kind = kind;
     this.plan = plan;
     this.data = data;
+    this.mix = mix;
     this.directory = directory;
+    this.referee = referee;
     this.progress = progress;
     this.results = results;
   }
@@ -86,8 +100,11 @@ public final class Trial {
             rates.accept(result.get(Metric.RATE));
           }
         };
-    return new Trial(
-        kind, plan.warmUp(), data.first(plan.warmupKeys()), directory, step -> {}, failures);
+    Dataset part = data.first(plan.warmupKeys());
+    Trial warmUp =
+        new Trial(kind, plan.warmUp(), part, mix, directory, Referee.ALONE, _ -> {}, failures);
+    warmUp.persistent = persistent;
+    return warmUp;
   }
 
   /**
@@ -171,8 +188,8 @@ public final class Trial {
     Map<Label, Object> labels =
         new EnumMap<>(row.labels(kind.name(), data.valueBytes(), plan.durability()));
     labels.put(Label.THREADS, threads(row));
-    if (row == Row.MIXED) {
-      labels.put(Label.READ_PERCENT, plan.readPercent());
+    if (mix != null && row == mix.row()) {
+      labels.put(Label.LOAD, mix.describe());
     }
     String caveat = kind.caveat();
     if (!persistent) {
@@ -185,7 +202,7 @@ public final class Trial {
   }
 
   int threads(Row row) {
-    return row == Row.MIXED ? plan.threads() : row == Row.DURABLE_64 ? 64 : 1;
+    return mix != null ? mix.threads() : row == Row.DURABLE_64 ? 64 : 1;
   }
 
   Path files() {
@@ -214,7 +231,7 @@ public final class Trial {
                 data.keyBytes(),
                 data.valueBytes(),
                 data.maxValueBytes(),
-                data instanceof GeneratedData));
+                data.isUniform() && (mix == null || !mix.has(Mix.Call.INSERT))));
   }
 
   /** Returns a random order of all ordinals. Each value of {@code pass} gives a different order. */
@@ -227,6 +244,21 @@ public final class Trial {
     return new Phase(threads(row), chunk(), plan.capNanos());
   }
 
+  /** Runs a workload that only reads, in turns with the other contenders. */
+  Phase.Totals inTurns(Row row, double seconds, Turn turn)
+      throws IOException, InterruptedException {
+    Phase.Totals[] totals = {new Phase.Totals(0, 0, 0, 0, 0, new Histogram(3))};
+    referee.giveTurns(
+        row, seconds, length -> totals[0] = totals[0].plus(turn.take(length, totals[0].calls())));
+    return totals[0];
+  }
+
+  /** Syncs a store, and adds the time that this takes to a result. */
+  static Result flushed(Contender store, Result result) throws IOException {
+    long start = System.nanoTime();
+    return store.sync() ? result.with(Metric.FLUSH, (System.nanoTime() - start) / 1e9) : result;
+  }
+
   /** Returns the number of operations that a thread prepares at once. */
   int chunk() {
     return Math.max(1, Math.min(Phase.CHUNK, MAX_PREPARED_BYTES / Math.max(1, data.valueBytes())));
@@ -237,7 +269,8 @@ public final class Trial {
    */
   void writeInBulk(Contender store, LongUnaryOperator order, long from, int version)
       throws IOException, Skipped {
-    double seconds = Math.max(60, 10 * plan.capSeconds());
+    double seconds =
+        Math.max(60, 10 * Math.max(plan.capSeconds(), mix == null ? 0 : mix.seconds()));
     long began = System.nanoTime();
     for (long next = from; next < data.entries(); ) {
       if (System.nanoTime() - began > seconds * 1e9) {
@@ -288,6 +321,8 @@ public final class Trial {
   /** Reads every key that was written, and checks that it has the version of a {@link Ledger}. */
   void verify(Contender store, LongToIntFunction versions) throws Exception {
     new Phase(1, chunk(), Phase.FOREVER)
-        .run(data.entries(), t -> new Calls.Gets(store, data, versions, 0, ordinal -> ordinal));
+        .run(
+            data.entries(),
+            t -> new Calls.Gets(store, data, versions, versions, ordinal -> ordinal));
   }
 }

@@ -12,25 +12,23 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.bench.contender.Contenders;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
-import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.Vector;
 import java.util.function.BiConsumer;
@@ -49,13 +47,18 @@ import site.ycsb.workloads.CoreWorkload;
  * of its fields. A partial update uses compare-and-set, so that concurrent updates are not lost.
  *
  * <p>Set the property {@code quoin.endpoints} to use running nodes, or {@code quoin.data} and
- * {@code quoin.engine} (default: mmap) to use an embedded store. YCSB creates one binding per
- * thread, and all of them share one store.
+ * {@code quoin.engine} (default: mmap) to use an embedded store. That store also takes {@code
+ * quoin.durability} (default: buffered), {@code quoin.classes} and {@code quoin.set.ENGINE.NAME},
+ * which stand for the options {@code --durability}, {@code --engine} and {@code --set}. YCSB
+ * creates one binding per thread, and all of them share one store.
  */
 public final class QuoinBinding extends DB {
   static final String ENDPOINTS = "quoin.endpoints";
   static final String DATA = "quoin.data";
   static final String ENGINE = "quoin.engine";
+  static final String DURABILITY = "quoin.durability";
+  static final String CLASSES = "quoin.classes";
+  static final String SET = "quoin.set.";
 
   private static final System.Logger LOG = System.getLogger(QuoinBinding.class.getName());
 
@@ -84,7 +87,7 @@ public final class QuoinBinding extends DB {
         Boolean.parseBoolean(getProperties().getProperty(CoreWorkload.WRITE_ALL_FIELDS_PROPERTY));
     try {
       acquire(getProperties());
-    } catch (KvException e) {
+    } catch (KvException | IllegalArgumentException e) {
       throw new DBException(e.getMessage(), e);
     }
   }
@@ -129,14 +132,21 @@ public final class QuoinBinding extends DB {
               .formatted(ENDPOINTS, endpoints, DATA, data));
     }
     String engine = properties.getProperty(ENGINE, "mmap").strip();
-    for (StorageEngineFactory factory : ServiceLoader.load(StorageEngineFactory.class)) {
-      if (factory.name().equals(engine)) {
-        return EmbeddedKv.open(
-            factory.open(Path.of(data), Platform.system(), StorageListener.NONE, Map.of()),
-            EmbeddedOptions.defaults().durability(Durability.BUFFERED));
+    Map<String, String> settings = new HashMap<>();
+    for (String name : properties.stringPropertyNames()) {
+      if (name.startsWith(SET)) {
+        settings.put(name.substring(SET.length()), properties.getProperty(name));
       }
     }
-    throw new DBException(ENGINE + ": " + engine + " (expected: mmap, rocks or lmdb)");
+    List<String> classes =
+        Stream.of(properties.getProperty(CLASSES, "").split(",", -1))
+            .filter(name -> !name.isEmpty())
+            .toList();
+    Durability durability =
+        Durability.valueOf(properties.getProperty(DURABILITY, "buffered").toUpperCase(Locale.ROOT));
+    return EmbeddedKv.open(
+        new Contenders(classes, settings, List.of(engine), false).open(engine, Path.of(data)),
+        EmbeddedOptions.defaults().durability(durability));
   }
 
   @Override

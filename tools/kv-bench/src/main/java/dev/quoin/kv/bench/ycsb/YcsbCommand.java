@@ -1,9 +1,12 @@
 package dev.quoin.kv.bench.ycsb;
 
 import dev.quoin.kv.bench.BenchCommand;
+import dev.quoin.kv.bench.EngineOptions;
 import dev.quoin.kv.bench.ProcessOptions;
 import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
+import dev.quoin.kv.bench.contender.ContenderKind;
+import dev.quoin.kv.bench.contender.Contenders;
 import dev.quoin.kv.bench.report.Machine;
 import dev.quoin.kv.bench.report.Report;
 import dev.quoin.kv.bench.run.Directories;
@@ -12,6 +15,7 @@ import dev.quoin.kv.bench.run.Metric;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.bench.run.Rounds;
 import dev.quoin.kv.bench.run.ScratchDirectory;
+import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -19,11 +23,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,6 +50,9 @@ import picocli.CommandLine.Option;
         Updating one field takes a read and a compare-and-set, which are retried on
         conflict. With -p writeallfields=true, an update is a plain put.
 
+        With -p target=N, YCSB makes N calls per second. The rows "intended-" then
+        count latency from when a call was due.
+
         To compare with RocksDB's own binding, add its jars to KV_CLASSPATH and pass:
           --binding site.ycsb.db.rocksdb.RocksDBClient -p 'rocksdb.dir={data}'\
         """)
@@ -56,9 +66,17 @@ public final class YcsbCommand extends BenchCommand {
       names = "--stores",
       split = ",",
       description =
-          "Stores to measure: mmap, rocks, lmdb (all embedded), cluster (three local nodes) or all"
+          "Stores to measure: embedded engines as in kv bench engines, cluster (three local nodes) or all"
               + " (default: mmap,rocks).")
   @Nullable List<String> stores;
+
+  @Mixin final EngineOptions engineOptions = new EngineOptions();
+
+  @Option(
+      names = "--durability",
+      description =
+          "Durability of writes to an embedded engine: none, buffered or sync (default: buffered).")
+  String durability = "buffered";
 
   @Option(
       names = "--endpoints",
@@ -117,11 +135,14 @@ public final class YcsbCommand extends BenchCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    Contenders contenders =
+        engineOptions.contenders(this, stores == null ? List.of() : stores, false);
+    Map<String, Map<String, String>> engines = engines(contenders);
+    List<String> known = Stream.concat(engines.keySet().stream(), Stream.of(CLUSTER)).toList();
     List<String> defaults = endpoints.isEmpty() ? List.of("mmap", "rocks") : List.of();
-    List<String> quoinStores =
-        stores == null
-            ? defaults
-            : select("--stores", stores, List.of("mmap", "rocks", "lmdb", CLUSTER));
+    Set<String> quoinStores =
+        new LinkedHashSet<>(stores == null ? defaults : select("--stores", stores, known));
+    quoinStores.addAll(contenders.added());
     endpoints.forEach(each -> endpoint("--endpoints", each, 7400));
     List<String> requested =
         select(
@@ -142,7 +163,7 @@ public final class YcsbCommand extends BenchCommand {
     for (String name : properties.keySet()) {
       check(
           !name.startsWith("quoin."),
-          "-p cannot set %s; use --stores, --endpoints or --data instead",
+          "-p cannot set %s; use --stores, --engine, --set, --durability, --endpoints or --data instead",
           name);
       check(
           !Set.of("db", "recordcount", "threadcount", "maxexecutiontime").contains(name),
@@ -151,10 +172,36 @@ public final class YcsbCommand extends BenchCommand {
     }
     List<Mix> mixes =
         Arrays.stream(Mix.values()).filter(mix -> requested.contains(mix.text())).toList();
-    return measure(out -> run(quoinStores, mixes, out));
+    return measure(out -> run(quoinStores, engines, mixes, out));
   }
 
-  private boolean run(List<String> quoinStores, List<Mix> mixes, PrintWriter out)
+  /** Returns the binding's properties for each engine that has the chosen durability. */
+  private Map<String, Map<String, String>> engines(Contenders contenders) {
+    check(
+        durability.matches("(?i)none|buffered|sync"),
+        "--durability: %s (expected: none, buffered or sync)",
+        durability);
+    Durability level = Durability.valueOf(durability.toUpperCase(Locale.ROOT));
+    Map<String, Map<String, String>> engines = new LinkedHashMap<>();
+    for (ContenderKind kind : contenders.all().values()) {
+      if (kind.role() == ContenderKind.Role.ENGINE && kind.supports(level)) {
+        Map<String, String> own = new HashMap<>();
+        own.put(QuoinBinding.DATA, DIRECTORY);
+        own.put(QuoinBinding.ENGINE, kind.name());
+        own.put(QuoinBinding.DURABILITY, durability);
+        own.put(QuoinBinding.CLASSES, String.join(",", contenders.classes()));
+        contenders.settings().forEach((name, value) -> own.put(QuoinBinding.SET + name, value));
+        engines.put(kind.name(), own);
+      }
+    }
+    return engines;
+  }
+
+  private boolean run(
+      Set<String> quoinStores,
+      Map<String, Map<String, String>> engines,
+      List<Mix> mixes,
+      PrintWriter out)
       throws IOException, InterruptedException {
     try (ScratchDirectory scratch = ScratchDirectory.in(process.data());
         @Nullable LocalCluster cluster =
@@ -167,7 +214,7 @@ public final class YcsbCommand extends BenchCommand {
         storeProperties.putAll(
             cluster != null && store.equals(CLUSTER)
                 ? Map.of(QuoinBinding.ENDPOINTS, String.join(",", cluster.endpoints()))
-                : Map.of(QuoinBinding.DATA, DIRECTORY, QuoinBinding.ENGINE, store));
+                : Objects.requireNonNull(engines.get(store)));
         running.put(store, storeProperties);
       }
       if (!endpoints.isEmpty()) {
@@ -214,11 +261,13 @@ public final class YcsbCommand extends BenchCommand {
     for (Map.Entry<String, Map<String, String>> store : new LinkedHashMap<>(running).entrySet()) {
       String name = store.getKey();
       rounds.progress(workload + ": " + name);
-      Path data = Files.createDirectories(directory.resolve("stores").resolve(name));
+      Path data =
+          Files.createDirectories(directory.resolve("stores").resolve(name.replace(':', '+')));
       Map<String, String> all = new TreeMap<>(workloadProperties);
       all.put("workload", "site.ycsb.workloads.CoreWorkload");
       all.put("table", "usertable" + loads);
       all.put("hdrhistogram.percentiles", "50,95,99");
+      all.put("measurement.interval", properties.containsKey("target") ? "both" : "op");
       store
           .getValue()
           .forEach((key, value) -> all.put(key, value.replace(DIRECTORY, data.toString())));
@@ -253,10 +302,11 @@ public final class YcsbCommand extends BenchCommand {
                 properties.isEmpty() ? "YCSB's defaults" : properties));
     header.put(
         "durability",
-        "BUFFERED for an embedded engine, and the default of any other store; the cluster syncs each write on a majority of the nodes");
+        durability.toUpperCase(Locale.ROOT)
+            + " for an embedded engine, and the default of any other store; the cluster syncs each write on a majority of the nodes");
     header.put(
         "runs",
-        "medians of %s round(s) of %s s, each in a new JVM; YCSB's timings include warm-up and opening and closing the store"
+        "medians of %s round(s) of %s s, each in a new JVM; YCSB's timings include warm-up, but not opening and closing the store"
             .formatted(repeats, seconds));
     return header;
   }

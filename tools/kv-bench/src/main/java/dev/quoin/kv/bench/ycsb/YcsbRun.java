@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /** The metrics from one run of the YCSB client in a child process. */
 final class YcsbRun {
   private static final Pattern METRIC_LINE =
-      Pattern.compile("^\\[([A-Z-]+)], ([^,]+), ([0-9.E]+)$", Pattern.MULTILINE);
+      Pattern.compile("^\\[((?:Intended-)?[A-Z-]+)], ([^,]+), ([0-9.E]+)$", Pattern.MULTILINE);
   private static final String RETURN = "Return=";
 
   private final Map<String, Double> metrics = new HashMap<>();
@@ -33,7 +33,7 @@ final class YcsbRun {
       String operation = line.group(1);
       String name = line.group(2);
       metrics.put(operation + name, Double.parseDouble(line.group(3)));
-      if (name.equals("Operations") && !operation.equals("CLEANUP")) {
+      if (name.equals("Operations") && !operation.endsWith("CLEANUP")) {
         operations.add(operation);
       } else if (name.startsWith(RETURN) && !name.equals(RETURN + "OK")) {
         failures.add(
@@ -52,19 +52,21 @@ final class YcsbRun {
   static List<Result> of(Map<String, String> properties, String heap, Path log)
       throws IOException, InterruptedException {
     List<String> command = ChildProcess.command(heap);
-    command.add("site.ycsb.Client");
+    command.add(YcsbMain.class.getName());
     properties.forEach((name, value) -> command.addAll(List.of("-p", name + "=" + value)));
     Files.deleteIfExists(log);
     try (ChildProcess client = ChildProcess.start(command, Map.of(), log)) {
       byte[] output = client.process().getInputStream().readAllBytes();
-      client.process().waitFor();
+      int code = client.process().waitFor();
       // YCSB and its bindings print errors on either stream.
       Files.write(log, output, StandardOpenOption.APPEND);
       YcsbRun run = new YcsbRun(new String(output, StandardCharsets.UTF_8));
       int threads = Integer.parseInt(properties.getOrDefault("threadcount", "1"));
       if (!run.failures.isEmpty()
           || run.operations.isEmpty()
-          || run.metric("CLEANUP", "Operations") != threads) {
+          || code != 0
+          || (run.metric("CLEANUP", "Operations") != threads
+              && run.metric("Intended-CLEANUP", "Operations") != threads)) {
         throw new IOException(
             "%s: %s"
                 .formatted(

@@ -12,11 +12,14 @@ import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.bench.run.Rounds;
 import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.Row;
+import dev.quoin.kv.bench.workload.ValueSizes;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,11 +29,12 @@ import org.w3c.dom.Document;
 class EngineReportTest {
   private final Rounds rounds = new Rounds(step -> {});
   private boolean direct = true;
-  private boolean quick;
+  private final List<Result> timeline = new ArrayList<>();
   private List<String> warnings = List.of();
 
   private void add(String contender, Row row, Result result) {
-    rounds.add(result.with(row.labels(contender, 1024, Durability.BUFFERED)));
+    Map<Label, Object> labels = row.labels(contender, 1024, Durability.BUFFERED);
+    rounds.add(rounds.matching(labels).size() + 1, result.with(labels));
   }
 
   private void add(String contender, Row row, Metric metric, double... values) {
@@ -44,23 +48,22 @@ class EngineReportTest {
   }
 
   private EngineReport report() {
-    List<ContenderKind> kinds =
-        List.copyOf(new Contenders(List.of(), Map.of(), false).all().values());
+    List<ContenderKind> kinds = List.copyOf(Contenders.defaults().all().values());
     return new EngineReport(
         Map.of("machine", "<b>one</b>"),
         rounds,
+        timeline,
         kinds,
-        List.of(1024),
+        List.of(ValueSizes.of(1024)),
         List.of(Durability.BUFFERED),
         direct,
-        quick,
+        true,
         warnings);
   }
 
   private List<String> verdicts() {
-    return Summary.of(rounds.all(), 1024, Durability.BUFFERED, quick).lines().stream()
-        .map(Summary.Line::verdict)
-        .toList();
+    return new Scoreboard(rounds.all(), 1024, Durability.BUFFERED)
+        .overview().lines().stream().map(Line::verdict).toList();
   }
 
   private List<String> ratios() {
@@ -71,19 +74,70 @@ class EngineReportTest {
   }
 
   @Test
-  void summaryNamesAWinnerOnlyIfAllItsRoundsAreClearlyBetter() {
-    rate("mmap", Row.PUT, 190, 200, 230);
-    rate("rocks", Row.PUT, 90, 100, 160);
-    rate("lmdb", Row.PUT, 1, 2, 3);
+  void summaryNamesAWinnerOnlyIfTheRangeOfItsLeadLiesBeyondTheMargin() {
+    // The machine's speed doubles, but the ratio holds in each round.
+    rate("mmap", Row.PUT, 125, 190, 250);
+    rate("rocks", Row.PUT, 100, 150, 200);
+    rate("mmap", Row.SEQPUT, 104, 104, 104);
+    rate("rocks", Row.SEQPUT, 100, 100, 100);
     rate("mmap", Row.GET, 190, 200, 230);
     rate("rocks", Row.GET, 90, 100, 110);
-    rate("lmdb", Row.GET, 10, 20, 170);
+    rate("lmdb", Row.GET, 60, 120, 200);
 
-    assertThat(verdicts()).containsExactly("mmap, 2.00x", "mmap or lmdb");
-    quick = true;
-    assertThat(verdicts()).containsExactly("mmap or rocks", "mmap or lmdb");
+    assertThat(verdicts())
+        .containsExactly("mmap, 1.26x (1.23–1.28)", "no clear difference", "mmap or lmdb");
     assertThat(report().report(List.of()).toString())
         .containsPattern("get +ops/s +200 ±10% +100 ±10%");
+  }
+
+  @Test
+  void singleRoundHasNoWinner() {
+    rate("mmap", Row.PUT, 1_000);
+    rate("rocks", Row.PUT, 1);
+
+    assertThat(verdicts()).containsExactly("");
+    assertThat(report().report(EngineReport.WIDE).toString())
+        .contains("no ranges and no winners", "1000x (once)");
+  }
+
+  private void mix(String contender, int threads, Result result) {
+    add(contender, Row.A, result.with(Map.of(Label.THREADS, threads, Label.LOAD, "half")));
+  }
+
+  @Test
+  void storeThatFellBehindInOneRoundShowsNoneOfItsRounds() {
+    Result kept = Result.EMPTY.with(Metric.RATE, 500).with(Metric.READ_P99, 777);
+    mix("mmap", 8, kept.with(Metric.READ_P99, 12));
+    mix("mmap", 8, kept.with(Metric.READ_P99, 12));
+    mix("lmdb", 8, kept.with(Metric.P99, 777));
+    mix("lmdb", 8, Result.EMPTY.with(Metric.BEHIND, 1).withProblem("too slow"));
+
+    assertThat(report().report(EngineReport.WIDE).toString())
+        .containsPattern("reads: p99 +µs +12.0 +±0% +behind")
+        .contains("FAILED: lmdb, YCSB A: half, 8 threads: too slow")
+        .doesNotContain("777");
+  }
+
+  @Test
+  void eachMixHasAPlotWithTheMedianRoundOfEachStore() throws Exception {
+    for (String contender : List.of("mmap", "<b>")) {
+      for (double rate : new double[] {100, 300, 200}) {
+        mix(contender, 2, Result.EMPTY.with(Metric.RATE, rate));
+        Result round = rounds.all().getLast();
+        // Only the median round has three points.
+        for (int second = 1; second <= (rate == 200 ? 3 : 2); second++) {
+          Result point = round.with(Metric.ELAPSED, second);
+          timeline.add(second == 2 ? point.with(Metric.RATE, 0) : point.with(Metric.P99, 5));
+        }
+      }
+    }
+
+    String html = Html.render("title", report().report(List.of()));
+
+    assertThat(html).doesNotContain("<b>", "NaN", "Infinity");
+    assertThat(Pattern.compile("points=\"(\\S+ ){2}[^\\s\"]+\" ").matcher(html).results())
+        .hasSize(2);
+    assertThat(report().json()).contains("\"timeline\"", "\"elapsedSeconds\"");
   }
 
   @Test
@@ -118,7 +172,7 @@ class EngineReportTest {
     String shown = report().report(List.of()).toString();
     assertThat(shown.substring(shown.indexOf(Overhead.TITLE)))
         .containsPattern("rocks +— +1.25x")
-        .containsPattern("lmdb-fast +2.00x +—");
+        .containsPattern("lmdb-fast +2.00x \\(once\\) +—");
   }
 
   @Test
@@ -128,19 +182,19 @@ class EngineReportTest {
     add("mmap", Row.AGED, Metric.DISK, 4e6, 4e6);
     add("rocks", Row.AGED, Metric.DISK, 1e6, 1e6);
 
-    assertThat(verdicts()).startsWith("no clear difference", "rocks, 4.00x");
+    assertThat(verdicts()).startsWith("no clear difference", "rocks, 4.00x (4.00–4.00)");
   }
 
   @Test
   void contenderThatFailedInAnyWorkloadCannotWin() {
-    rate("mmap", Row.PUT, 4);
-    rate("rocks", Row.PUT, 1);
-    rate("mine", Row.PUT, 100);
+    rate("mmap", Row.PUT, 4, 4);
+    rate("rocks", Row.PUT, 1, 1);
+    rate("mine", Row.PUT, 100, 100);
     add("mine", Row.RUN, Result.failed("wrong value"));
 
-    assertThat(verdicts()).containsExactly("mmap, 4.00x");
+    assertThat(verdicts()).containsExactly("mmap, 4.00x (4.00–4.00)");
     assertThat(report().report(List.of()).toString())
-        .containsPattern("1.00 +failed")
+        .containsPattern("1.00 +±0% +failed")
         .contains("FAILED: mine: wrong value");
   }
 
@@ -232,7 +286,8 @@ class EngineReportTest {
     assertThat(Html.render("<i>", report().report(EngineReport.WIDE)))
         .contains("&lt;script&gt;&quot;&amp;", "&lt;img src=x&gt;", "&lt;b&gt;one", "<svg")
         .doesNotContain("<script", "<img", "<b>", "<i>", "href", "url(");
-    byte[] svg = report().chart(1024, Durability.BUFFERED).getBytes(StandardCharsets.UTF_8);
+    byte[] svg =
+        report().chart(ValueSizes.of(1024), Durability.BUFFERED).getBytes(StandardCharsets.UTF_8);
     Document document =
         DocumentBuilderFactory.newInstance()
             .newDocumentBuilder()

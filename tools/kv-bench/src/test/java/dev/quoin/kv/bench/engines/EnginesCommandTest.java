@@ -58,11 +58,12 @@ class EnginesCommandTest {
         .hasSizeLessThanOrEqualTo(60)
         .allMatch(line -> line.length() <= 120);
     assertThat(bench.out())
-        .containsPattern("workload +unit +mmap +rocks +lmdb +lmdb-fast\\* +best")
-        .containsPattern("put, SYNC, 1 thread +ops/s( +\\d\\S*){3} +— ")
-        .containsPattern("aged: disk +MiB( +\\d\\S*){4} ")
-        .containsPattern("aged: heap +MiB( +\\d\\S*){4} ")
-        .containsPattern("aged: crash recovery +ms( +\\d\\S*){4} ")
+        .containsPattern("workload +unit +mmap +rocks +lmdb +lmdb-fast\\*\\R")
+        .containsPattern("put, SYNC, 1 thread +ops/s( +\\d\\S*){3} +—\\R")
+        .containsPattern("aged: disk +MiB( +\\d\\S*){4}\\R")
+        .containsPattern("aged: heap +MiB( +\\d\\S*){4}\\R")
+        .containsPattern("aged: crash recovery +ms( +\\d\\S*){4}\\R")
+        .contains("so it has no ranges and no winners")
         .doesNotContain("round 1:");
     assertThat(directory.resolve("data")).isEmptyDirectory();
   }
@@ -115,7 +116,7 @@ class EnginesCommandTest {
     assertThat(code).as(bench.output()).isZero();
     assertThat(bench.out())
         .contains("300 entries of a&b.tsv", "* forgetful: keeps its data only in memory")
-        .containsPattern("95% reads, 8 threads +ops/s +\\d\\S* +\\d")
+        .containsPattern("95% get, 5% put, 8 threads +ops/s +\\d\\S* +\\d")
         .containsPattern("put, SYNC, 1 thread +ops/s +\\d\\S* +—")
         .containsPattern("aged: crash recovery +ms +\\d\\S* +—");
   }
@@ -147,7 +148,9 @@ class EnginesCommandTest {
   @Test
   void directLmdbWithAnotherSettingStillSkipsFlushesBelowSync() throws Exception {
     ContenderKind lmdb =
-        new Contenders(List.of(), Map.of("lmdb.read-ahead", "true"), true).all().get("lmdb");
+        new Contenders(List.of(), Map.of("lmdb.read-ahead", "true"), List.of(), true)
+            .all()
+            .get("lmdb");
 
     assertThat(lmdb.caveat()).contains("read-ahead=true", "crash-safety=process-end unless SYNC");
     for (Durability durability : Durability.values()) {
@@ -245,6 +248,23 @@ class EnginesCommandTest {
         "--durability=maybe|--durability: maybe",
         "--value-bytes=1|--value-bytes: 1",
         "--reads=101|--reads: 101",
+        "--value-bytes=200-100|the smaller size first",
+        "--value-bytes=100,50-150|a mean that no other size has",
+        "--value-bytes=100-|expected: a number",
+        "--mix=get=90|shares that add up to 100",
+        "--mix=get=50,GET=50|names get twice",
+        "--mix=read=100|read (expected: get, put, insert, scan, rmw)",
+        "--mix=get=0.9,put=0.1|in whole numbers",
+        "--mix=get=100 --reads=5|omit --reads",
+        "--mix=get=100 --workloads=a|--workloads has only a",
+        "--rate=100 --workloads=put|apply to mixed and a to f",
+        "--distribution=normal|expected: uniform, zipfian, latest",
+        "--threads=4,0|--threads: 0",
+        "--duration=0|--duration: 0",
+        "--rate=0|--rate: 0",
+        "--rate=NaN|--rate: NaN",
+        "--contenders=nobody:copy|--contenders: nobody:copy",
+        "--set=lmdb:copy.colour=red|colour",
         "--jvm-option=fast|--jvm-option: fast",
         "--dump=absent.tsv|--dump: absent.tsv",
         "--html=.|cannot write .: ",
@@ -254,7 +274,7 @@ class EnginesCommandTest {
         "--set=lmdb.colour=red|colour"
       })
   void enginesBenchmarkRejectsAnInvalidOption(String option, String message) {
-    assertThat(bench.execute(option)).isEqualTo(2);
+    assertThat(bench.execute(option.split(" "))).isEqualTo(2);
     assertThat(bench.err()).contains(message);
   }
 

@@ -3,11 +3,15 @@ package dev.quoin.kv.bench.engines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.run.Label;
 import dev.quoin.kv.bench.run.Metric;
+import dev.quoin.kv.bench.run.Rates;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.bench.run.ResultJson;
 import dev.quoin.kv.bench.run.Rounds;
+import dev.quoin.kv.bench.workload.Row;
+import dev.quoin.kv.bench.workload.ValueSizes;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,14 +33,33 @@ class ManualTest {
   private static final Path PAGE = DOCS.resolve("reference/performance.md");
   private static final boolean WRITE = Boolean.getBoolean("quoin.manual.write");
 
+  private static Summary summary(String file, int valueBytes) throws IOException {
+    return new Scoreboard(results(file), valueBytes, Durability.BUFFERED).overview();
+  }
+
   private static Summary summary() throws IOException {
-    return Summary.of(results("engines.json"), 1024, Durability.BUFFERED, false);
+    return summary("engines.json", 1024);
   }
 
   private static Rounds rounds(String file) throws IOException {
     Rounds rounds = new Rounds(step -> {});
-    results(file).forEach(rounds::add);
+    results(file).forEach(result -> rounds.add(result.round(), result));
     return rounds;
+  }
+
+  /** Returns the throughput of one median relative to another's. */
+  private static Rates ratio(Rounds rounds, Result first, Result second) {
+    return Ratio.of("", Metric.RATE, rounds, first, second).rates();
+  }
+
+  private static String readme() throws IOException {
+    return Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " ");
+  }
+
+  /** Returns a ratio as the README has it, such as "1.9 times (1.6–2.2)". */
+  private static String times(Rates rates) {
+    return String.format(
+        Locale.ROOT, "%.1f times (%.1f–%.1f)", rates.ratio(), rates.low(), rates.high());
   }
 
   private static List<Result> results(String file) throws IOException {
@@ -65,13 +88,12 @@ class ManualTest {
 
   @Test
   void performancePageHasTheTableOfDataLargerThanMemory() throws Exception {
-    expectTable(
-        "cold.json", Summary.of(results("cold.json"), 4096, Durability.BUFFERED, false).table());
+    expectTable("cold.json", summary("cold.json", 4096).table());
   }
 
   @Test
   void performancePageHasTheCostOverTheBareLibraries() throws Exception {
-    Summary summary = Summary.of(results("overhead.json"), 1024, Durability.BUFFERED, false);
+    Summary summary = summary("overhead.json", 1024);
     expectTable("overhead.json", Overhead.table(summary, false));
   }
 
@@ -89,7 +111,7 @@ class ManualTest {
                 Numbers.count(rate(workload, "quoin")),
                 Numbers.count(rate(workload, "quoin-grpc")),
                 Numbers.count(rate(workload, "etcd")),
-                Numbers.ratio(rate(workload, "quoin") / rate(workload, "etcd"))));
+                Numbers.ratio(overEtcd(workload))));
       }
     }
     expectTable("cluster.json", rows);
@@ -102,31 +124,29 @@ class ManualTest {
     rows.add(List.of("load", "Quoin, native", "Quoin, RESP", "Redis", "RESP relative to Redis"));
     for (Result redis : rounds.medians()) {
       if (redis.get(Label.PROTOCOL).equals("redis")) {
-        double resp = rateOver("resp", redis, rounds);
+        Result resp = over("resp", redis, rounds);
         rows.add(
             List.of(
                 redis.get(Label.OPERATION) + ", pipeline of " + redis.get(Label.PIPELINE),
-                Numbers.count(rateOver("native", redis, rounds)),
-                Numbers.count(resp),
+                Numbers.count(over("native", redis, rounds).get(Metric.RATE)),
+                Numbers.count(resp.get(Metric.RATE)),
                 Numbers.count(redis.get(Metric.RATE)),
-                Numbers.ratio(resp / redis.get(Metric.RATE))));
+                Numbers.ratio(ratio(rounds, resp, redis))));
       }
     }
     expectTable("redis.json", rows);
   }
 
-  /** Returns the rate of the same load as {@code other} over another protocol. */
-  private static double rateOver(String protocol, Result other, Rounds rounds) {
-    return rounds
-        .median(
-            Map.of(
-                Label.OPERATION,
-                other.get(Label.OPERATION),
-                Label.PIPELINE,
-                Integer.parseInt(other.get(Label.PIPELINE)),
-                Label.PROTOCOL,
-                protocol))
-        .get(Metric.RATE);
+  /** Returns the median of the same load as {@code other} over another protocol. */
+  private static Result over(String protocol, Result other, Rounds rounds) {
+    return rounds.median(
+        Map.of(
+            Label.OPERATION,
+            other.get(Label.OPERATION),
+            Label.PIPELINE,
+            Integer.parseInt(other.get(Label.PIPELINE)),
+            Label.PROTOCOL,
+            protocol));
   }
 
   @Test
@@ -139,7 +159,7 @@ class ManualTest {
               load.title,
               Numbers.count(Versus.rateOf(load.quoin)),
               Numbers.count(Versus.rateOf(load.postgres)),
-              Numbers.ratio(load.ratio())));
+              Numbers.ratio(load.win())));
     }
     rows.add(
         List.of(
@@ -168,7 +188,7 @@ class ManualTest {
                 load,
                 Numbers.count(quoin.get(Metric.RATE)),
                 Numbers.count(sqlite.get(Metric.RATE)),
-                Numbers.ratio(quoin.get(Metric.RATE) / sqlite.get(Metric.RATE)),
+                Numbers.ratio(ratio(rounds, quoin, sqlite)),
                 latencies(quoin),
                 latencies(sqlite)));
       }
@@ -182,10 +202,10 @@ class ManualTest {
 
   @Test
   void readmeQuotesTheRatiosToPostgres() throws Exception {
-    assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
+    assertThat(readme())
         .contains(
-            "about %s times as fast as in PostgreSQL".formatted(Versus.TRANSFER.win()),
-            "about %s times as fast at index lookups".formatted(Versus.LOOKUP.loss()));
+            times(Versus.TRANSFER.win()) + " as fast as in PostgreSQL",
+            times(Versus.LOOKUP.loss()) + " as fast at index lookups");
   }
 
   /** A load of Quoin and its counterpart in PostgreSQL, each named by the end of its label. */
@@ -210,24 +230,23 @@ class ManualTest {
       this.postgres = postgres;
     }
 
-    double ratio() throws IOException {
-      return rateOf(quoin) / rateOf(postgres);
+    Rates win() throws IOException {
+      return ratio(rounds("transactions.json"), medianOf(quoin), medianOf(postgres));
     }
 
-    String win() throws IOException {
-      return String.format(Locale.ROOT, "%.1f", ratio());
-    }
-
-    String loss() throws IOException {
-      return String.format(Locale.ROOT, "%.1f", 1 / ratio());
+    Rates loss() throws IOException {
+      return ratio(rounds("transactions.json"), medianOf(postgres), medianOf(quoin));
     }
 
     private static double rateOf(String load) throws IOException {
+      return medianOf(load).get(Metric.RATE);
+    }
+
+    private static Result medianOf(String load) throws IOException {
       return rounds("transactions.json").medians().stream()
           .filter(result -> result.get(Label.LOAD).endsWith(load))
           .findFirst()
-          .orElseThrow()
-          .get(Metric.RATE);
+          .orElseThrow();
     }
   }
 
@@ -249,39 +268,35 @@ class ManualTest {
   void chartShowsTheSavedResults() throws Exception {
     expect(
         DOCS.resolve("images/engines.svg"),
-        SvgChart.render(EngineReport.title(1024, Durability.BUFFERED), summary()));
+        SvgChart.render(EngineReport.title(ValueSizes.of(1024), Durability.BUFFERED), summary()));
   }
 
   @Test
   void readmeQuotesTheSavedResults() throws Exception {
-    assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
+    assertThat(readme())
         .contains(
-            "about %s times the puts and %s times the gets"
-                .formatted(timesRocks("put, random order"), timesRocks("get")),
-            "about %s times as fast as etcd".formatted(timesEtcd("threads")));
+            times(overRocks(Row.PUT)) + " the puts",
+            times(overRocks(Row.GET)) + " the gets",
+            times(overEtcd("threads")) + " as fast as etcd");
   }
 
-  private static long timesRocks(String title) throws IOException {
-    return Math.round(median(title, "mmap") / median(title, "rocks"));
+  private static Rates overRocks(Row row) throws IOException {
+    Rounds rounds = rounds("engines.json");
+    return ratio(
+        rounds,
+        rounds.median(row.labels("mmap", 1024, Durability.BUFFERED)),
+        rounds.median(row.labels("rocks", 1024, Durability.BUFFERED)));
   }
 
-  private static double median(String title, String engine) throws IOException {
-    return summary().lines().stream()
-        .filter(line -> line.title().equals(title))
-        .flatMap(line -> line.cells().stream())
-        .filter(cell -> cell.contender().equals(engine))
-        .findFirst()
-        .orElseThrow()
-        .median();
-  }
-
-  private static String timesEtcd(String workload) throws IOException {
-    return String.format(Locale.ROOT, "%.1f", rate(workload, "quoin") / rate(workload, "etcd"));
+  private static Rates overEtcd(String workload) throws IOException {
+    return ratio(rounds("cluster.json"), median(workload, "quoin"), median(workload, "etcd"));
   }
 
   private static double rate(String workload, String store) throws IOException {
-    return rounds("cluster.json")
-        .median(Map.of(Label.WORKLOAD, workload, Label.STORE, store))
-        .get(Metric.RATE);
+    return median(workload, store).get(Metric.RATE);
+  }
+
+  private static Result median(String workload, String store) throws IOException {
+    return rounds("cluster.json").median(Map.of(Label.WORKLOAD, workload, Label.STORE, store));
   }
 }

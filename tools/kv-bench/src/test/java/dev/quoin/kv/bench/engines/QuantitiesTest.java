@@ -20,7 +20,7 @@ final class QuantitiesTest {
     EnginesCommand command =
         CommandLine.populateCommand(
             new EnginesCommand(), "--value-bytes=100,4KiB", "--cap-seconds=500ms");
-    assertThat(command.valueBytes).containsExactly(100, 4096);
+    assertThat(command.valueBytes).map(sizes -> sizes.max()).containsExactly(100, 4096);
     assertThat(command.capSeconds).isEqualTo(0.5);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.quoin.kv.bench.CommandRunner;
+import dev.quoin.kv.bench.run.Rates;
 import dev.quoin.kv.tck.internal.ReleaseJars;
 import java.io.File;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class RegressionCommandTest {
 
   @Test
   @Tag("campaign")
-  void regressionBenchmarkComparesReleasedAndCurrentServersOnEveryWorkload() throws IOException {
+  void regressionBenchmarkComparesReleasedAndCurrentServersOnEveryWorkload() throws Exception {
     Schedule schedule = new Schedule(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
     assertThat(
             schedule.run(

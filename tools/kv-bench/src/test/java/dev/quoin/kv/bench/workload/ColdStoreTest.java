@@ -11,7 +11,6 @@ import dev.quoin.kv.spi.storage.Durability;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,12 +19,20 @@ class ColdStoreTest {
 
   @Test
   void reportsEachWorkload() throws Exception {
-    ContenderKind mmap = new Contenders(List.of(), Map.of(), false).all().get("mmap");
-    RunPlan plan = new RunPlan(Durability.BUFFERED, 1, 80, List.of("cold"), 0, 0.005, 0, 7);
+    ContenderKind mmap = Contenders.defaults().all().get("mmap");
+    RunPlan plan = new RunPlan(Durability.BUFFERED, List.of("cold"), 0, 0.005, 0, 7);
     List<Result> rows = new ArrayList<>();
 
     ColdStore.run(
-        new Trial(mmap, plan, new GeneratedData(500, 16, 200, 7), directory, _ -> {}, rows::add));
+        new Trial(
+            mmap,
+            plan,
+            new GeneratedData(500, 16, ValueSizes.of(200), 7),
+            null,
+            directory,
+            Referee.ALONE,
+            _ -> {},
+            rows::add));
 
     assertThat(rows)
         .allSatisfy(row -> assertThat(row.get(Metric.RATE)).isPositive())

@@ -45,7 +45,7 @@ class DatasetTest {
 
   @Test
   void benchmarkKeysSortByIndexWithAnAbsentKeyBetweenEachPair() {
-    Dataset data = new GeneratedData(1000, 16, 100, 1);
+    Dataset data = new GeneratedData(1000, 16, ValueSizes.of(100), 1);
     for (long i = 0; i < 1000; i++) {
       byte[] key = data.key(i);
       assertThat(key).hasSize(16);
@@ -57,7 +57,7 @@ class DatasetTest {
 
   @Test
   void benchmarkRejectsAValueThatIsTruncatedCorruptOrFromAnotherKey() {
-    Dataset data = new GeneratedData(10, 16, 100, 1);
+    Dataset data = new GeneratedData(10, 16, ValueSizes.of(100), 1);
     byte[] value = data.value(3, 2);
     data.check(3, 1, 2, value, 0, 100);
 

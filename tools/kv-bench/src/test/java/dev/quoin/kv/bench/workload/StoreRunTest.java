@@ -35,17 +35,19 @@ class StoreRunTest {
   }
 
   private static Map<String, ContenderKind> contenders(boolean direct) {
-    return new Contenders(List.of(), Map.of(), direct).all();
+    return new Contenders(List.of(), Map.of(), List.of(), direct).all();
   }
 
   private static RunPlan plan(Durability durability) {
-    return new RunPlan(durability, 4, 80, List.copyOf(Row.workloads().keySet()), 0, 0.1, 0.05, 7);
+    return new RunPlan(durability, List.copyOf(Row.workloads().keySet()), 0, 0.1, 0.05, 7);
   }
 
   private List<Result> run(ContenderKind kind, Durability durability) throws Exception {
     List<Result> rows = new ArrayList<>();
-    Dataset data = new GeneratedData(KEYS, 16, 200, 7);
-    StoreRun.run(new Trial(kind, plan(durability), data, directory, step -> {}, rows::add));
+    Dataset data = new GeneratedData(KEYS, 16, ValueSizes.of(200), 7);
+    StoreRun.run(
+        new Trial(
+            kind, plan(durability), data, null, directory, Referee.ALONE, step -> {}, rows::add));
     return rows;
   }
 
@@ -76,7 +78,7 @@ class StoreRunTest {
         .filteredOn(name -> !name.equals("get-while-compacting"))
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(
-                    "seqput put queue delete short-scan get-all-after-writes scan-after-writes get miss scan scan-reverse settle scan-settled scan-reverse-settled mixed batch durable-1 durable-64 overwrite get-while-overwriting get-at-rest settle-overwritten reopen"
+                    "seqput put queue delete short-scan get-all-after-writes scan-after-writes get miss scan scan-reverse settle scan-settled scan-reverse-settled batch durable-1 durable-64 overwrite get-while-overwriting get-at-rest settle-overwritten reopen"
                         .split(" "))
                 .filter(name -> kind.ordered() || !name.contains("reverse"))
                 .toList());
@@ -84,8 +86,41 @@ class StoreRunTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
+  void everyBenchmarkedStoreRunsAMixOfAllCallsThatItHas(ContenderKind kind) throws Exception {
+    Map<Mix.Call, Integer> calls =
+        Map.of(
+            Mix.Call.PUT,
+            40,
+            Mix.Call.RMW,
+            10,
+            Mix.Call.INSERT,
+            1,
+            kind.ordered() ? Mix.Call.SCAN : Mix.Call.GET,
+            49);
+    Mix mix = new Mix(Row.MIXED, calls, Mix.Distribution.LATEST, 4, 0.1, 0);
+    Dataset data = new GeneratedData(2_000, 16, new ValueSizes(24, 400), 7);
+    List<Result> rows = new ArrayList<>();
+
+    MixRun.run(
+        new Trial(
+            kind,
+            plan(Durability.BUFFERED),
+            data,
+            mix,
+            directory,
+            Referee.ALONE,
+            _ -> {},
+            rows::add),
+        mix);
+
+    assertThat(rows.getFirst().problem()).isNull();
+    assertThat(rows.getFirst().get(Metric.RATE)).isPositive();
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
   void everyBenchmarkedStoreKeepsItsDataAfterReopening(ContenderKind kind) throws Exception {
-    Dataset data = new GeneratedData(KEYS, 16, 200, 3);
+    Dataset data = new GeneratedData(KEYS, 16, ValueSizes.of(200), 3);
     Permutation order = new Permutation(KEYS, 1);
     for (Durability durability : kind.durabilities().keySet()) {
       Path own = Files.createDirectory(directory.resolve(durability.name()));
@@ -165,7 +200,11 @@ class StoreRunTest {
   @Test
   void everyHardwareBaselineBenchmarkReportsAPositiveThroughput() throws Exception {
     List<Result> rows = new ArrayList<>();
-    new Floors(plan(Durability.BUFFERED), new GeneratedData(KEYS, 16, 200, 7), directory, rows::add)
+    new Floors(
+            plan(Durability.BUFFERED),
+            new GeneratedData(KEYS, 16, ValueSizes.of(200), 7),
+            directory,
+            rows::add)
         .run();
     assertThat(rows)
         .map(row -> row.get(Label.WORKLOAD))

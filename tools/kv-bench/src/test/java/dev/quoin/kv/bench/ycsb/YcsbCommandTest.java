@@ -3,6 +3,7 @@ package dev.quoin.kv.bench.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.bench.CommandRunner;
+import dev.quoin.kv.bench.engines.TunedEngine;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,31 @@ class YcsbCommandTest {
         .containsPattern("(?s)load, \\S+QuoinBinding: .*exactly\\s+one\\s+of\\s+quoin.endpoints")
         .doesNotContain(", mmap: ");
     assertThat(data).isEmptyDirectory();
+  }
+
+  @Test
+  @Tag("integration")
+  void targetRateIsReportedWithoutTheOpeningAndWithTheLatencyFromTheDueTime() {
+    int code =
+        bench.execute(
+            "--stores=tuned:slow",
+            "--engine=" + TunedEngine.class.getName(),
+            "--set=tuned:slow.work=1000000",
+            "--durability=sync",
+            "--workloads=c",
+            "--records=50",
+            "--threads=1",
+            "--seconds=2",
+            "--repeats=1",
+            "--heap=64m",
+            "-p=target=200",
+            "--data=" + data);
+
+    assertThat(code).as("%s", bench.output()).isZero();
+    assertThat(bench.out())
+        .contains("SYNC for an embedded engine")
+        .containsPattern("C +tuned +intended-read +(18|19|20)\\d ")
+        .containsPattern("C +tuned:slow +read +\\S+ +\\S+ +\\d{4}");
   }
 
   @Test

@@ -111,6 +111,7 @@ public final class BackupCommand extends ScenarioCommand {
         Ratio.of(
             "p99 of writes with / without a backup",
             Metric.P99,
+            rounds,
             median(WITH_BACKUP),
             median(WITHOUT_BACKUP));
     boolean succeeded = report(header, List.of(p99), out);

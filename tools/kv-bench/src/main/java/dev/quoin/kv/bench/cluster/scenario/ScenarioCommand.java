@@ -52,9 +52,9 @@ public abstract class ScenarioCommand extends BenchCommand {
     return rounds.median(Map.of(Label.LOAD, load));
   }
 
-  /** Returns the median throughput of one load relative to that of another. */
+  /** Returns the throughput of one load relative to that of another. */
   protected final Ratio throughput(String load, String other) {
-    return Ratio.of(load + " / " + other, Metric.RATE, median(load), median(other));
+    return Ratio.of(load + " / " + other, Metric.RATE, rounds, median(load), median(other));
   }
 
   /** Prints one row per load and the ratios, and returns whether every load ran without errors. */

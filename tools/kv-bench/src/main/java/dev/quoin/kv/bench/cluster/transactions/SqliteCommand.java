@@ -138,6 +138,7 @@ public final class SqliteCommand extends BenchCommand {
     return Ratio.of(
         load + ": Quoin / SQLite",
         Metric.RATE,
+        rounds,
         rounds.median(labels(load, QUOIN)),
         rounds.median(labels(load, SQLITE)));
   }

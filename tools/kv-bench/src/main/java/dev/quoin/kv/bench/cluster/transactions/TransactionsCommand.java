@@ -11,7 +11,9 @@ import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Runner;
 import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.run.Metric;
+import dev.quoin.kv.bench.run.Rates;
 import dev.quoin.kv.bench.run.Result;
+import dev.quoin.kv.bench.run.Rounds;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.records.RecordStore;
 import java.io.IOException;
@@ -290,25 +292,29 @@ public final class TransactionsCommand extends ScenarioCommand {
   }
 
   private Ratio rate(String name, Work first, Work second) {
-    return Ratio.of(name, Metric.RATE, of(first), of(second));
+    return Ratio.of(name, Metric.RATE, rounds, of(first), of(second));
   }
 
   private List<Ratio> ownRatios() {
     return List.of(
-        Ratio.of("one-shard transaction / put", Metric.RATE, of(Work.ONE_SHARD), of(Work.PUTS)),
+        rate("one-shard transaction / put", Work.ONE_SHARD, Work.PUTS),
         Ratio.of(
             "p50 of a two-shard transaction / put, 1 client",
             Metric.P50,
+            rounds,
             of(Work.TWO_SHARDS),
             of(Work.PUT)),
-        Ratio.of("insert / put", Metric.RATE, of(Work.INSERTS), of(Work.PUTS)),
-        Ratio.of("job / put", Metric.RATE, of(Work.JOBS), of(Work.PUTS)),
+        rate("insert / put", Work.INSERTS, Work.PUTS),
+        rate("job / put", Work.JOBS, Work.PUTS),
         fairness(Work.READING),
         fairness(Work.ADDING));
   }
 
   private Ratio fairness(Work work) {
-    return new Ratio(
-        describe(work) + ": slowest client / mean", of(work).get(Metric.SLOWEST_SHARE), "");
+    Rates shares = new Rates();
+    for (double share : Rounds.sorted(rounds.behind(of(work)), Metric.SLOWEST_SHARE)) {
+      shares.add(1, share);
+    }
+    return new Ratio(describe(work) + ": slowest client / mean", shares, "");
   }
 }
