@@ -13,11 +13,13 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the search of the API calls every public method of kv-api, or says why it does not.
  */
+@Tag("extended")
 final class SearchCoverageTest {
   private static final String API = "dev.quoin.kv";
   private static final String SEARCH = "dev.quoin.kv.tck.search";
