@@ -79,7 +79,7 @@ public final class Quantities {
 
   private static double time(String text, double unitMillis) {
     Duration time = Units.duration(text, null);
-    return time == null ? number(text, "90s") : time.toMillis() / unitMillis;
+    return time == null ? number(text, "500ms, 90s, 5m or 1h") : time.toMillis() / unitMillis;
   }
 
   private static double number(String text, String example) {

@@ -404,6 +404,8 @@ public final class EnginesCommand extends BenchCommand {
       }
     }
     names.addAll(registry.added());
+    // A copy of an engine exists only because an option names it.
+    kinds.keySet().stream().filter(name -> name.contains(":")).forEach(names::add);
     return names.stream().map(kinds::get).filter(Objects::nonNull).toList();
   }
 

@@ -87,7 +87,9 @@ final class MixOptions {
     if (rate != null) {
       command.check(
           rate * duration >= MIN_CALLS && rate <= 1e9,
-          "--rate: %s (expected: at least " + MIN_CALLS + " calls in --duration, and at most 1e9)",
+          "--rate: %s (expected: calls per second that add up to at least "
+              + MIN_CALLS
+              + " in --duration)",
           rate);
     }
     command.check(!threads.isEmpty(), "--threads: %s (expected: at least one number)", threads);

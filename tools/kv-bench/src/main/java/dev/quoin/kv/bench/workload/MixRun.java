@@ -134,7 +134,7 @@ public final class MixRun {
       return Result.EMPTY
           .with(Metric.BEHIND, 1)
           .withProblem(
-              "it fell behind the %s calls per second of --rate, and made %s"
+              "it fell behind the %s calls per second of --rate, and made %s per second"
                   .formatted(Math.round(mix.rate()), Math.round(rate)));
     }
     Result result = latencies.addTo(totals.result(1, 0)).with(Metric.BEYOND_VALUE, Double.NaN);

@@ -178,10 +178,17 @@ public final class Trial {
         emit(row, Result.EMPTY.withProblem(e.getMessage()));
       } else {
         failed = true;
-        String cause = known != null ? known.code() + ": " + e.getMessage() : e.toString();
+        String cause = known == null ? e.toString() : known.code() + ": " + explain(known);
         emit(row, Result.failed(cause + " (during: " + lastStep + ")"));
       }
     }
+  }
+
+  /** The store's own advice, to delete entries, does not fit a benchmark. */
+  private static String explain(KvException failure) {
+    return failure.code() == ErrorCode.NO_SPACE
+        ? "the disk is full; choose another with --data, or write less with --keys, --duration or --rate"
+        : String.valueOf(failure.getMessage());
   }
 
   void emit(Row row, Result result) {

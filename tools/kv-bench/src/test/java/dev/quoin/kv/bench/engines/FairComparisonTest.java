@@ -62,7 +62,7 @@ class FairComparisonTest {
             "--threads=1,2",
             "--duration=300ms",
             "--repeats=1",
-            "--contenders=tuned,tuned:slow",
+            "--contenders=tuned",
             "--set=tuned:slow.work=50000",
             "--html=" + html);
 
