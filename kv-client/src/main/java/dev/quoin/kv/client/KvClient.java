@@ -44,7 +44,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +130,7 @@ public final class KvClient implements Kv, BackupSource {
     this.accepted = calls.accepted();
     this.listener = listener;
     this.ownsTransport = builder.ownsTransport;
-    this.blocking = new ClientTransactions(calls, this::keyspace, scheduler, maps);
+    this.blocking = new ClientTransactions(calls, this::keyspace, maps);
     this.transactions = new TransactionRunner(blocking, platform, timeout);
   }
 
@@ -147,7 +146,7 @@ public final class KvClient implements Kv, BackupSource {
     return new ClientKeyspace(
         new ClientAsyncKeyspace(calls, name, timeout),
         new ClientAsyncKeyspace(calls.async(), name, timeout),
-        blocking.maps(),
+        blocking,
         platform);
   }
 
@@ -218,7 +217,7 @@ public final class KvClient implements Kv, BackupSource {
   private KeyspaceChanges keyspaceChanges() {
     return new KeyspaceChanges(
         (request, time) ->
-            Calls.await(calls.call(Arguments.nanos(time), request, Function.identity())),
+            calls.await(calls.call(Arguments.nanos(time), request, Function.identity())),
         platform.clock(),
         timeout);
   }
@@ -275,7 +274,7 @@ public final class KvClient implements Kv, BackupSource {
    * their own waiting; most applications should use {@link Keyspace#watch}.
    */
   public CompletableFuture<Response.Changes> changes(Request.Watch request) {
-    return new ClientWatches(calls.async(), scheduler, Arguments.nanos(timeout)).ask(request);
+    return new ClientWatches(calls.async(), Arguments.nanos(timeout)).ask(request);
   }
 
   /**
@@ -304,7 +303,7 @@ public final class KvClient implements Kv, BackupSource {
   }
 
   private <R extends Response, T> T call(Request request, Class<R> kind, Function<R, T> decoder) {
-    return Calls.await(calls.call(Arguments.nanos(timeout), request, kind, decoder));
+    return calls.await(calls.call(Arguments.nanos(timeout), request, kind, decoder));
   }
 
   /** Returns the cluster administration API, which is usable until this client is closed. */
@@ -339,7 +338,7 @@ public final class KvClient implements Kv, BackupSource {
         ended.complete(true);
       }
     } else {
-      await(ended);
+      awaitEnd();
     }
   }
 
@@ -353,13 +352,11 @@ public final class KvClient implements Kv, BackupSource {
     }
   }
 
-  private static void await(CompletableFuture<Boolean> end) {
+  private void awaitEnd() {
     try {
-      end.get();
+      scheduler.await(ended);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("unexpected failure while closing the client", e);
     }
   }
 }

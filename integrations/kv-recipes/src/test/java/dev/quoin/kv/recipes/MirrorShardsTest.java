@@ -12,7 +12,6 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +104,7 @@ class MirrorShardsTest {
     var process =
         new SimulatedProcess(cluster.world().time(), random.split(), cluster.world()::defect);
     Mirror<Bytes, Bytes> mirror =
-        Mirror.of(new SimulatedKv(cluster.connect(), cluster).keyspace("prices"), range)
+        Mirror.of(cluster.connect().keyspace("prices"), range)
             .platform(new Platform(process, process, random::nextLong, Platform.system().files()))
             .start();
     mirrors.add(mirror);

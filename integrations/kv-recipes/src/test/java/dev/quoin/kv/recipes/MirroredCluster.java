@@ -12,7 +12,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedProcess;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -32,7 +31,6 @@ final class MirroredCluster extends MirroredStack {
   private final Kv reader;
   private final Platform platform;
   private KvClient client;
-  private Kv kv;
 
   MirroredCluster(long seed) {
     SimulationOptions options = SimulationOptions.defaults().shards(1);
@@ -43,13 +41,12 @@ final class MirroredCluster extends MirroredStack {
     SimulatedProcess process =
         new SimulatedProcess(cluster.world().time(), random.split(), cluster.world()::defect);
     platform = new Platform(process, process, random::nextLong, Platform.system().files());
-    reader = new SimulatedKv(cluster.connect(), cluster);
+    reader = cluster.connect();
     restartMirrors();
   }
 
   private void connect() {
     client = cluster.connect();
-    kv = new SimulatedKv(client, cluster);
   }
 
   @Override
@@ -59,7 +56,7 @@ final class MirroredCluster extends MirroredStack {
 
   @Override
   public Kv kv() {
-    return kv;
+    return client;
   }
 
   @Override
@@ -100,7 +97,7 @@ final class MirroredCluster extends MirroredStack {
     cluster.nodes().forEach(cluster::restart);
     cluster.until("every shard to have a leader", cluster::isServing);
     connect();
-    kv.keyspace(SPREAD).count(KeyRange.all());
+    client.keyspace(SPREAD).count(KeyRange.all());
   }
 
   @Override

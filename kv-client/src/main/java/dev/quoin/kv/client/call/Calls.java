@@ -13,12 +13,9 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /** Starts calls at the head of the interceptor chain and returns their results as futures. */
@@ -34,7 +31,7 @@ public final class Calls {
 
   private final Interceptor first;
   private final ObservedCalls observed;
-  private final Clock clock;
+  private final Platform platform;
   private final CallTracer callTracer;
   private final Executor callbacks;
   private final AcceptedCalls accepted;
@@ -44,7 +41,7 @@ public final class Calls {
   private Calls(
       Interceptor first,
       ObservedCalls observed,
-      Clock clock,
+      Platform platform,
       CallTracer callTracer,
       Executor callbacks,
       AcceptedCalls accepted,
@@ -55,7 +52,7 @@ public final class Calls {
     this.listener = listener;
     this.observed = observed;
     this.first = first;
-    this.clock = clock;
+    this.platform = platform;
     this.callTracer = callTracer;
     this.callbacks = callbacks;
   }
@@ -71,7 +68,7 @@ public final class Calls {
     return new Calls(
         observed,
         observed,
-        platform.clock(),
+        platform,
         callTracer,
         DIRECT,
         accepted,
@@ -91,7 +88,7 @@ public final class Calls {
   /** Returns a copy for asynchronous calls. */
   public Calls async() {
     return new Calls(
-        first, observed, clock, callTracer, accepted.callbacks(), accepted, listener, handover);
+        first, observed, platform, callTracer, accepted.callbacks(), accepted, listener, handover);
   }
 
   /** Returns a copy whose calls are {@linkplain RequestContext#isValidated validated} reads. */
@@ -99,14 +96,15 @@ public final class Calls {
     Interceptor flagging =
         (context, request, reply) -> first.call(context.withValidated(true), request, reply);
     return new Calls(
-        flagging, observed, clock, callTracer, callbacks, accepted, listener, handover);
+        flagging, observed, platform, callTracer, callbacks, accepted, listener, handover);
   }
 
   /** Returns a copy whose calls carry a read token, unless a router replaces it with its own. */
   public Calls withReadToken(Bytes token) {
     Interceptor adding =
         (context, request, reply) -> first.call(context.withRoute(0, token), request, reply);
-    return new Calls(adding, observed, clock, callTracer, callbacks, accepted, listener, handover);
+    return new Calls(
+        adding, observed, platform, callTracer, callbacks, accepted, listener, handover);
   }
 
   /** Returns a future for a call that has not started. */
@@ -116,7 +114,7 @@ public final class Calls {
 
   /** Returns a copy for blocking calls that go through {@code chain} instead. */
   public Calls via(Interceptor chain) {
-    return new Calls(chain, observed, clock, callTracer, DIRECT, accepted, listener, handover);
+    return new Calls(chain, observed, platform, callTracer, DIRECT, accepted, listener, handover);
   }
 
   /** Starts a call whose response must be an instance of {@code kind}. */
@@ -134,6 +132,7 @@ public final class Calls {
   @SuppressWarnings("ReferenceEquality") // The defaults are single instances.
   public <T> CallFuture<T> call(
       Interceptor chain, long timeoutNanos, Request request, Function<Response, T> decoder) {
+    Clock clock = platform.clock();
     RequestContext context = RequestContext.until(clock.nanos() + timeoutNanos);
     CallFuture<T> future = future(decoder);
     future.setDeadline(clock, context.deadlineNanos(), request);
@@ -160,9 +159,9 @@ public final class Calls {
   }
 
   /** Sleeps for {@code time}, as measured by the scheduler. */
-  public void pause(Scheduler scheduler, Duration time) {
+  public void pause(Duration time) {
     CallFuture<Response> timer = future(response -> response);
-    scheduler.schedule(() -> timer.complete(Response.Done.INSTANCE), time);
+    platform.scheduler().schedule(() -> timer.complete(Response.Done.INSTANCE), time);
     await(timer);
   }
 
@@ -190,44 +189,51 @@ public final class Calls {
    * @throws KvException the call's failure; {@code CANCELLED} after an interrupt, unless the
    *     response arrived first
    */
-  public static <T> T await(CallFuture<T> result) {
+  public <T> T await(CallFuture<T> result) {
     return await(result, true);
   }
 
   /** Like {@link #await}, but an interrupt ends only the wait, and the call continues. */
-  public static <T> T awaitWithoutCancelling(CallFuture<T> result) {
+  public <T> T awaitWithoutCancelling(CallFuture<T> result) {
     return await(result, false);
   }
 
-  private static <T> T await(CallFuture<T> result, boolean cancels) {
+  private <T> T await(CallFuture<T> result, boolean cancels) {
     boolean interrupted = false;
-    boolean wasOverdue = false;
     result.countBlocked(1);
     try {
-      while (true) {
-        try {
-          return result.get(Math.max(result.nanosLeft(), CHECK_NANOS), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-          if (wasOverdue) {
-            result.abandon();
-          }
-          wasOverdue = result.nanosLeft() < 0;
-        } catch (InterruptedException e) {
-          interrupted = true;
-          if (!cancels) {
-            throw KvException.notApplied(
-                ErrorCode.CANCELLED, "the calling thread was interrupted", e);
-          }
-          result.abort();
+      while (!awaitEnd(result)) {
+        interrupted = true;
+        if (!cancels) {
+          throw KvException.notApplied(ErrorCode.CANCELLED, "the calling thread was interrupted");
         }
+        result.abort();
       }
-    } catch (ExecutionException e) {
-      throw rethrown(e.getCause() == null ? e : e.getCause(), interrupted);
+      if (result.state() == Future.State.FAILED) {
+        throw rethrown(result.exceptionNow(), interrupted);
+      }
+      return result.join();
     } finally {
       result.countBlocked(-1);
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  /** Returns false if the thread was interrupted before the call had ended. */
+  private boolean awaitEnd(CallFuture<?> call) {
+    boolean wasOverdue = false;
+    try {
+      while (!platform.scheduler().awaitNanos(call, Math.max(call.nanosLeft(), CHECK_NANOS))) {
+        if (wasOverdue) {
+          call.abandon();
+        }
+        wasOverdue = call.nanosLeft() < 0;
+      }
+      return true;
+    } catch (InterruptedException e) {
+      return false;
     }
   }
 

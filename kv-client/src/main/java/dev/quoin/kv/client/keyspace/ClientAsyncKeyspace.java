@@ -26,7 +26,6 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -100,8 +99,8 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   }
 
   /** Returns the store that this keyspace's watches poll. */
-  ClientWatches watches(Scheduler scheduler) {
-    return new ClientWatches(calls, scheduler, timeoutNanos);
+  ClientWatches watches() {
+    return new ClientWatches(calls, timeoutNanos);
   }
 
   @Override

@@ -43,7 +43,7 @@ record ClientDurableReads(Calls calls, ShardMaps maps, String keyspace, long nan
     }
     try {
       Request ask = new Request.GetShardMap(0);
-      return !(Calls.await(calls.call(nanos, ask, Function.identity())) instanceof Response.Mapped);
+      return !(calls.await(calls.call(nanos, ask, Function.identity())) instanceof Response.Mapped);
     } catch (KvException e) {
       if (!e.isUnsupportedOperation()) {
         throw e;
@@ -59,7 +59,7 @@ record ClientDurableReads(Calls calls, ShardMaps maps, String keyspace, long nan
   private void check(List<Check> checks) {
     Request request = new Request.Transact(checks, List.of(), List.of());
     try {
-      var _ = Calls.await(calls.call(Math.max(0, nanos), request, Function.identity()));
+      var _ = calls.await(calls.call(Math.max(0, nanos), request, Function.identity()));
     } catch (KvException e) {
       // A read-only store opens no session, and has nothing to sync.
       if (e.code() != ErrorCode.UNSUPPORTED) {

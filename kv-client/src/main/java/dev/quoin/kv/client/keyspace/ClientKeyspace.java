@@ -11,12 +11,12 @@ import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.api.internal.DurableReads;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
-import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.internal.call.BackgroundCalls;
 import dev.quoin.kv.internal.call.BlockingKeyspace;
 import dev.quoin.kv.internal.call.CallObserver;
 import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.call.StoreMember;
+import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -36,7 +36,7 @@ public final class ClientKeyspace extends BlockingKeyspace
     implements StoreMember, RemoteKeyspace, BackgroundCalls, DurableReads<Bytes, Entry> {
   final ClientAsyncKeyspace awaited;
   private final ClientAsyncKeyspace async;
-  private final ShardMaps maps;
+  private final ClientTransactions transactions;
   private final Platform platform;
 
   /** The last other client that was found to use the same store. */
@@ -44,17 +44,20 @@ public final class ClientKeyspace extends BlockingKeyspace
 
   /** Makes blocking calls on {@code awaited}; {@link #async()} returns {@code async}. */
   public ClientKeyspace(
-      ClientAsyncKeyspace awaited, ClientAsyncKeyspace async, ShardMaps maps, Platform platform) {
+      ClientAsyncKeyspace awaited,
+      ClientAsyncKeyspace async,
+      ClientTransactions transactions,
+      Platform platform) {
     super(awaited);
     this.awaited = awaited;
     this.async = async;
-    this.maps = maps;
+    this.transactions = transactions;
     this.platform = platform;
   }
 
   @Override
   protected <T> T await(CompletableFuture<T> call) {
-    return Calls.await((CallFuture<T>) call);
+    return awaited.calls.await((CallFuture<T>) call);
   }
 
   @Override
@@ -79,12 +82,13 @@ public final class ClientKeyspace extends BlockingKeyspace
   @Override
   public Keyspace withTimeout(Duration timeout) {
     return new ClientKeyspace(
-        awaited.withTimeout(timeout), async.withTimeout(timeout), maps, platform);
+        awaited.withTimeout(timeout), async.withTimeout(timeout), transactions, platform);
   }
 
   @Override
   public Keyspace validatedReads() {
-    return new ClientKeyspace(awaited.validatedReads(), async.validatedReads(), maps, platform);
+    return new ClientKeyspace(
+        awaited.validatedReads(), async.validatedReads(), transactions, platform);
   }
 
   @Override
@@ -109,20 +113,21 @@ public final class ClientKeyspace extends BlockingKeyspace
 
   @Override
   public Optional<Entry> getToWrite(Bytes key, Ends ends) {
-    return maps.isStandalone()
+    return transactions.maps().isStandalone()
         ? await(awaited.durableIf(ends).get(key, ReadOptions.DEFAULT))
         : DurableReads.super.getToWrite(key, ends);
   }
 
   @Override
   public Map<Bytes, Entry> getAllToWrite(List<Bytes> keys, Bytes decisive, Ends ends) {
-    return maps.isStandalone()
+    return transactions.maps().isStandalone()
         ? await(awaited.durableIf(ends).getAll(keys, ReadOptions.DEFAULT))
         : DurableReads.super.getAllToWrite(keys, decisive, ends);
   }
 
   private ClientDurableReads durableReads() {
-    return new ClientDurableReads(awaited.calls, maps, name(), Arguments.nanos(timeout()));
+    return new ClientDurableReads(
+        awaited.calls, transactions.maps(), name(), Arguments.nanos(timeout()));
   }
 
   @Override
@@ -137,14 +142,17 @@ public final class ClientKeyspace extends BlockingKeyspace
 
   @Override
   public Watch watch(KeyRange range, WatchOptions options) {
-    return PollingWatch.begin(
-        awaited.watches(platform.scheduler()), platform, name(), range, options);
+    return PollingWatch.begin(awaited.watches(), platform, name(), range, options);
   }
 
   @Override
   public Watch watchWithExpiries(KeyRange range) {
-    return PollingWatch.withExpiries(
-        awaited.watches(platform.scheduler()), platform, name(), range);
+    return PollingWatch.withExpiries(awaited.watches(), platform, name(), range);
+  }
+
+  @Override
+  public TransactionalStore transactions() {
+    return transactions;
   }
 
   @Override

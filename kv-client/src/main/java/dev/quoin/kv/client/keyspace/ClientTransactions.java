@@ -9,15 +9,13 @@ import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /** Implements the operations that transactions need with blocking calls to the nodes. */
-public record ClientTransactions(
-    Calls calls, Function<String, Keyspace> keyspaces, Scheduler scheduler, ShardMaps maps)
+public record ClientTransactions(Calls calls, Function<String, Keyspace> keyspaces, ShardMaps maps)
     implements TransactionalStore {
   @Override
   public Keyspace keyspace(String name) {
@@ -31,7 +29,7 @@ public record ClientTransactions(
 
   @Override
   public Response.Transacted commit(Request.Transact request, long nanos) {
-    return Calls.await(
+    return calls.await(
         calls.call(Math.max(0, nanos), request, Response.Transacted.class, done -> done));
   }
 
@@ -42,7 +40,7 @@ public record ClientTransactions(
             nanos, new Request.GetKeyspace(name), Response.Defined.class, Response.Defined::number);
     return () -> {
       try {
-        return Calls.await(call);
+        return calls.await(call);
       } catch (KvException e) {
         // A cluster whose feature level has no such request cannot say.
         if (!e.isUnsupportedOperation()) {
@@ -60,6 +58,6 @@ public record ClientTransactions(
 
   @Override
   public void pause(Duration time) {
-    calls.pause(scheduler, time);
+    calls.pause(time);
   }
 }

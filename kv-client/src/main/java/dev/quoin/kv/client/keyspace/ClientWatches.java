@@ -14,7 +14,6 @@ import dev.quoin.kv.internal.wire.ResponseSize;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,14 +31,12 @@ public final class ClientWatches implements WatchableStore {
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Calls calls;
-  private final Scheduler scheduler;
   private final long timeoutNanos;
   private volatile boolean isLinkSlow;
 
   /** {@code timeoutNanos} is the time allowed for a response, on top of the poll's wait time. */
-  public ClientWatches(Calls calls, Scheduler scheduler, long timeoutNanos) {
+  public ClientWatches(Calls calls, long timeoutNanos) {
     this.calls = calls;
-    this.scheduler = scheduler;
     this.timeoutNanos = timeoutNanos;
   }
 
@@ -81,7 +78,7 @@ public final class ClientWatches implements WatchableStore {
 
   @Override
   public Response.Changes await(CompletableFuture<Response.Changes> response) {
-    return Calls.await((CallFuture<Response.Changes>) response);
+    return calls.await((CallFuture<Response.Changes>) response);
   }
 
   @Override
@@ -91,6 +88,6 @@ public final class ClientWatches implements WatchableStore {
 
   @Override
   public void pause(Duration time) {
-    calls.pause(scheduler, time);
+    calls.pause(time);
   }
 }

@@ -38,7 +38,7 @@ class CallsTest {
 
     KvException failure =
         catchThrowableOfType(
-            KvException.class, () -> Calls.await(calls.call(1, write, Function.identity())));
+            KvException.class, () -> calls.await(calls.call(1, write, Function.identity())));
 
     assertThat(failure.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);

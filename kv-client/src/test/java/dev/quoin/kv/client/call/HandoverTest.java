@@ -75,7 +75,7 @@ class HandoverTest {
 
   private Object call() {
     try {
-      return Calls.await(calls.call(Duration.ofHours(1).toNanos(), WRITE, Function.identity()));
+      return calls.await(calls.call(Duration.ofHours(1).toNanos(), WRITE, Function.identity()));
     } catch (KvException e) {
       return List.of(e.code(), e.outcome());
     }

@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -51,6 +52,7 @@ public final class SessionTable implements AutoCloseable {
   private final StorageEngine engine;
   private final Durability durability;
   private final Clock clock;
+  private final Scheduler scheduler;
   private final SessionOptions options;
   private final SessionListener listener;
   private final long idleNanos;
@@ -75,6 +77,7 @@ public final class SessionTable implements AutoCloseable {
     this.engine = engine;
     this.durability = durability;
     this.clock = platform.clock();
+    this.scheduler = platform.scheduler();
     this.options = options;
     this.listener = listener;
     this.idleNanos = options.idle().toNanos();
@@ -272,7 +275,7 @@ public final class SessionTable implements AutoCloseable {
     return Attempt.of(
         earlier == Slot.IN_RECORD
             ? recorded(context)
-            : earlier.await(context.remainingNanos(clock.nanos())));
+            : earlier.await(scheduler, context.remainingNanos(clock.nanos())));
   }
 
   /** Reads the result of a finished write. Its record may have been removed or reused just now. */

@@ -4,11 +4,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /** One write of a session, either in flight or finished. Thread-safe. */
 final class Slot {
@@ -45,30 +42,29 @@ final class Slot {
    * @throws KvException the write's failure; DEADLINE_EXCEEDED or CANCELLED, as IN_DOUBT, if the
    *     wait ends first
    */
-  Result await(long nanos) {
+  Result await(Scheduler scheduler, long nanos) {
     try {
-      Object outcome = end.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
-      if (outcome instanceof Result result) {
-        return result;
+      if (!scheduler.awaitNanos(end, Math.max(0, nanos))) {
+        throw new KvException(
+            ErrorCode.DEADLINE_EXCEEDED,
+            Outcome.IN_DOUBT,
+            "timed out waiting for an earlier attempt of the same write");
       }
-      throw copyOf((Throwable) outcome);
-    } catch (TimeoutException e) {
-      throw KvException.inDoubt(
-          ErrorCode.DEADLINE_EXCEEDED,
-          "timed out waiting for an earlier attempt of the same write",
-          e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw KvException.inDoubt(
           ErrorCode.CANCELLED,
           "interrupted while waiting for an earlier attempt of the same write",
           e);
-    } catch (ExecutionException e) {
-      throw copyOf(e.getCause());
     }
+    Object outcome = end.resultNow();
+    if (outcome instanceof Result result) {
+      return result;
+    }
+    throw copyOf((Throwable) outcome);
   }
 
-  private static KvException copyOf(@Nullable Throwable failure) {
+  private static KvException copyOf(Throwable failure) {
     return failure instanceof KvException kv
         ? new KvException(kv.code(), kv.outcome(), String.valueOf(kv.getMessage()), kv)
         : new KvException(

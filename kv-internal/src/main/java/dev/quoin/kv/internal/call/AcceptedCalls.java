@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -57,7 +55,7 @@ public final class AcceptedCalls {
   /** Zero exactly if no call is unfinished, because every call has a positive size. */
   private final AtomicLong heldBytes = new AtomicLong();
 
-  private final CountDownLatch finished = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
 
   private final ScopedValue<Boolean> inAcceptedCall = ScopedValue.newInstance();
 
@@ -102,7 +100,8 @@ public final class AcceptedCalls {
     this.largeResults = new LargeResults(callbacks, platform.scheduler());
     this.writeResults =
         new WriteResults(writeResultBytes, platform.clock(), platform.scheduler()::schedule);
-    this.transactions = new BoundedExecutor(platform.scheduler()::execute, MAX_TRANSACTION_THREADS);
+    this.transactions =
+        new BoundedExecutor(platform.scheduler()::executeBlocking, MAX_TRANSACTION_THREADS);
   }
 
   /** Returns the share of the memory budget for the values that writes return. */
@@ -181,7 +180,7 @@ public final class AcceptedCalls {
   public void finish(long bytes, List<Bytes> values) {
     if (heldBytes.addAndGet(shared.release(values) - bytes) == 0 && closing) {
       // Behind the results, so that their futures complete first.
-      callbacks.execute(finished::countDown);
+      callbacks.execute(() -> finished.complete(true));
     }
   }
 
@@ -289,10 +288,10 @@ public final class AcceptedCalls {
     }
     long nanos = Arguments.nanos(timeout);
     Scheduler.Cancellable timer =
-        platform.scheduler().schedule(finished::countDown, Duration.ofNanos(nanos));
+        platform.scheduler().schedule(() -> finished.complete(false), Duration.ofNanos(nanos));
     try {
-      // Also in real time, because this thread may be the one that drives a simulated scheduler.
-      var _ = finished.await(nanos, TimeUnit.NANOSECONDS);
+      // The timer is not enough, because this thread may be the one that advances a test's clock.
+      var _ = platform.scheduler().awaitNanos(finished, nanos);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

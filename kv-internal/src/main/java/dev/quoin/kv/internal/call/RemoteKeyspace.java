@@ -4,6 +4,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.internal.watch.ExpiryReads;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -35,6 +36,9 @@ public interface RemoteKeyspace extends PlatformKeyspace, ExpiryReads {
     return new Page(
         entries, page.more() ? scan.after(entries.getLast().key(), entries.size()) : null);
   }
+
+  /** Returns the store of this keyspace's client. */
+  TransactionalStore transactions();
 
   /** Returns a view whose gets are {@linkplain RequestContext#isValidated validated}. */
   Keyspace validatedReads();

@@ -1,12 +1,13 @@
 package dev.quoin.kv.internal.concurrent;
 
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Removes the {@link CompletionException}s in which dependent futures wrap a failure. */
+/** Waits for futures, and removes the {@link CompletionException}s that wrap their failures. */
 public final class Futures {
   private Futures() {}
 
@@ -37,6 +38,15 @@ public final class Futures {
       return future.join();
     } catch (CompletionException e) {
       throw unwrap(e) instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Waits until a future completes, the time is over or the thread has its interrupt status. */
+  public static void awaitAtMost(Scheduler scheduler, CompletableFuture<?> event, long nanos) {
+    try {
+      var _ = scheduler.awaitNanos(event, nanos);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -1,11 +1,9 @@
 package dev.quoin.kv.internal.concurrent;
 
+import dev.quoin.kv.spi.runtime.Platform;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -86,13 +84,7 @@ public final class Turns<K> {
 
     /** Waits for the turn in real time, and returns whether it has come. */
     public boolean await(long nanos) throws InterruptedException {
-      try {
-        return ready.get(nanos, TimeUnit.NANOSECONDS);
-      } catch (TimeoutException e) {
-        return false;
-      } catch (ExecutionException e) {
-        throw new IllegalStateException("a turn failed unexpectedly", e);
-      }
+      return Platform.system().scheduler().awaitNanos(ready, nanos);
     }
 
     /** Leaves the queue, and passes the turn on if it had come. Idempotent. */

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.concurrent.Backoff;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -104,7 +105,8 @@ final class WaitDeadline {
   /** Waits for an event, until the timeout or for {@code atMost}. Throws like {@link #pause}. */
   void await(String description, CompletableFuture<?> event, @Nullable Duration atMost) {
     Duration left = left(description);
-    waits.await(event, atMost != null && atMost.compareTo(left) < 0 ? atMost : left);
+    Duration time = atMost != null && atMost.compareTo(left) < 0 ? atMost : left;
+    Futures.awaitAtMost(platform.scheduler(), event, time.toNanos());
     checkNotInterrupted(description);
   }
 

@@ -11,6 +11,7 @@ import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.internal.call.WorkStart;
 import dev.quoin.kv.internal.call.WriteWait;
 import dev.quoin.kv.internal.concurrent.Backoff;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -108,7 +109,8 @@ public final class TransactionRunner {
             turn.close();
           }
           turn = conflictQueues.enter(conflict);
-          store.await(turn.ready(), Duration.ofNanos(Math.max(0, end - platform.clock().nanos())));
+          Futures.awaitAtMost(
+              platform.scheduler(), turn.ready(), Math.max(0, end - platform.clock().nanos()));
         }
         pause(attempt, end, conflict);
       }

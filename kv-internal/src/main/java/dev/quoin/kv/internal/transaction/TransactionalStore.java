@@ -11,9 +11,6 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 
 /**
@@ -70,25 +67,9 @@ public interface TransactionalStore {
   /** Runs {@link #commit} asynchronously, by default on a thread of {@code scheduler}. */
   default CompletableFuture<Response.Transacted> commitAsync(
       Request.Transact request, long nanos, Scheduler scheduler) {
-    return CompletableFuture.supplyAsync(() -> commit(request, nanos), scheduler::execute);
+    return CompletableFuture.supplyAsync(() -> commit(request, nanos), scheduler::executeBlocking);
   }
 
   /** Sleeps for the given time. May return early if the store is closed. */
   void pause(Duration time);
-
-  /**
-   * Waits until another transaction completes {@code event}, the time elapses or the thread is
-   * interrupted. The interrupt status is preserved.
-   */
-  default void await(CompletableFuture<?> event, Duration atMost) {
-    try {
-      event.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      // The caller checks its own deadline.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the awaited event failed unexpectedly", e);
-    }
-  }
 }

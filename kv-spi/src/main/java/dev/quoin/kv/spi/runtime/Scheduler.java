@@ -1,8 +1,12 @@
 package dev.quoin.kv.spi.runtime;
 
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Runs background tasks. Implementations must be thread-safe. Tasks must handle their own
@@ -29,6 +33,23 @@ public interface Scheduler {
     CountDownLatch done = new CountDownLatch(1);
     var _ = future.whenComplete((result, failure) -> done.countDown());
     done.await();
+  }
+
+  /**
+   * Like {@link #await}, but for a limited time. By default that is real time, and a simulated
+   * scheduler uses its own.
+   *
+   * @return whether {@code future} has completed
+   */
+  default boolean awaitNanos(CompletableFuture<?> future, long nanos) throws InterruptedException {
+    try {
+      var _ = future.get(nanos, TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | CancellationException completed) {
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    }
   }
 
   /** A handle for cancelling a scheduled task. */

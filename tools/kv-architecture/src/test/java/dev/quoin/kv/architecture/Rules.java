@@ -285,7 +285,10 @@ final class Rules {
         .that()
         .resideInAnyPackage(SIMULATED)
         .should()
-        .accessTargetWhere(target("read a clock, start a thread or draw at random", Rules::ambient))
+        .accessTargetWhere(
+            target(
+                "read a clock, wait in real time, start a thread or draw at random",
+                Rules::ambient))
         .allowEmptyShould(true);
   }
 
@@ -365,6 +368,8 @@ final class Rules {
       case "java.lang.Math", "java.lang.StrictMath" -> name.equals("random");
       case "java.util.Random", "java.util.SplittableRandom" -> constructor && noArguments;
       case "java.security.SecureRandom", "java.util.Timer" -> constructor;
+      case "java.util.concurrent.Future", "java.util.concurrent.CompletableFuture" ->
+          name.equals("get") && !noArguments && target instanceof AccessTarget.CodeUnitCallTarget;
       case "java.util.UUID" -> name.equals("randomUUID");
       case "java.util.concurrent.Executors",
           "java.util.concurrent.ThreadLocalRandom",

@@ -10,16 +10,18 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.internal.watch.PollingWatch;
+import dev.quoin.kv.internal.watch.WatchableStore;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,15 +80,39 @@ class AbsentKeyspaceWatchTest {
     }
   }
 
+  /** A client that reaches only this node would lose time on trying the others. */
+  private WatchableStore pollsOf(String node) {
+    return new WatchableStore() {
+      @Override
+      public CompletableFuture<Response.Changes> ask(Request.Watch request) {
+        return cluster
+            .node(node)
+            .call(request, Duration.ofSeconds(15), context -> context)
+            .thenApply(Response.Changes.class::cast);
+      }
+
+      @Override
+      public Response.Changes await(CompletableFuture<Response.Changes> answer) {
+        // In place of the network, since a node may answer at once that nothing has changed.
+        cluster.run(Duration.ofMillis(1));
+        return cluster.await(answer);
+      }
+
+      @Override
+      public void pause(Duration time) {
+        cluster.run(time);
+      }
+    };
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 7, 40})
   void everyNodeReportsTheFirstWriteSoonAfterASplit(int idleSeconds) {
     List<Long> reported = new ArrayList<>();
     for (String node : cluster.nodes()) {
       Watch watch =
-          new SimulatedKv(cluster.connect(Set.of(node)), cluster)
-              .keyspace(NAME)
-              .watch(KeyRange.all());
+          PollingWatch.begin(
+              pollsOf(node), cluster.platform(), NAME, KeyRange.all(), WatchOptions.DEFAULT);
       cluster.thread(
           node,
           () -> {

@@ -16,7 +16,6 @@ import dev.quoin.kv.tck.search.Stack;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedProcess;
 import java.time.Duration;
 import java.util.Map;
@@ -40,7 +39,6 @@ public final class ClusterStack implements Stack {
   private final SimulationOptions options;
   private ClusterDriver cluster;
   private KvClient client;
-  private Kv kv;
 
   public ClusterStack(long seed) {
     random = new SplittableRandom(seed);
@@ -54,12 +52,11 @@ public final class ClusterStack implements Stack {
 
   private void connect() {
     client = cluster.connect();
-    kv = new SimulatedKv(client, cluster);
   }
 
   @Override
   public Kv kv() {
-    return kv;
+    return client;
   }
 
   @Override
@@ -110,7 +107,7 @@ public final class ClusterStack implements Stack {
   private void awaitLeaders() {
     cluster.until("every shard to have a leader", cluster::isServing);
     connect();
-    kv.keyspace(SPREAD).count(KeyRange.all());
+    client.keyspace(SPREAD).count(KeyRange.all());
   }
 
   @Override
@@ -128,7 +125,7 @@ public final class ClusterStack implements Stack {
     Platform platform = new Platform(process, process, random::nextLong, new CrashableFiles());
     try (Backups backups =
         Backups.open(Backups.target("/backups", Map.of(), platform), platform, warning -> {})) {
-      cluster.thread("backup", () -> Backup.of(kv).to(backups));
+      cluster.thread("backup", () -> Backup.of(client).to(backups));
       cluster.join();
       client.close();
       cluster = cluster.restore(backups.latest(), options, LAYOUT);

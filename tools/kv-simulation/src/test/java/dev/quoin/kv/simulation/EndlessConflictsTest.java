@@ -11,7 +11,6 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +34,8 @@ class EndlessConflictsTest {
   /** Runs a transaction whose attempt after the conflicts ends with this much time left. */
   private void debit(int conflicts, Duration left) {
     rival.increment(KEY, 1);
-    long endNanos = cluster.world().time().nanos() + SimulatedKv.TIMEOUT.minus(left).toNanos();
+    long endNanos =
+        cluster.world().time().nanos() + ClusterDriver.CLIENT_TIMEOUT.minus(left).toNanos();
     kv.inTransaction(tx -> {
       assertThat(tx.get(Kv.DEFAULT_KEYSPACE, KEY)).isPresent();
       if (attempts++ < conflicts) {

@@ -10,7 +10,6 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -50,7 +49,7 @@ class FilledDiskTest {
 
   @Test
   void snapshotThroughTheFullNodeIsKeptOnAnotherOne() {
-    Kv kv = new SimulatedKv(cluster.connect(Set.of("n3")), cluster);
+    Kv kv = cluster.connect(Set.of("n3"));
     kv.keyspace(Kv.DEFAULT_KEYSPACE).put(utf8("k"), utf8("v"));
     cluster.node("n3").resizeDisk(1 << 20);
     cluster.run(Duration.ofSeconds(3));

@@ -15,7 +15,6 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +105,7 @@ class LaterReadsTest {
   @ValueSource(booleans = {false, true})
   void batchSkipsTheQuorumRoundOnlyIfACommitValidatesEachGet(boolean hasPlainGet) {
     start(1);
-    AsyncKeyspace validated = ((SimulatedKv) kv).validatedReads(NAME).async();
+    AsyncKeyspace validated = ClusterDriver.storeOf(kv).validatedReads(NAME).async();
     AsyncKeyspace other = hasPlainGet ? kv.keyspace(NAME).async() : validated;
     List<Bytes> keys = IntStream.range(0, 200).mapToObj(i -> utf8("k" + i)).toList();
     Bytes middle = keys.get(150);

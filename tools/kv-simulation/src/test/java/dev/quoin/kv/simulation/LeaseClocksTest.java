@@ -15,7 +15,6 @@ import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
 import dev.quoin.kv.testkit.simulation.internal.Renewals;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +48,7 @@ class LeaseClocksTest {
     try (ClusterDriver cluster =
         ClusterDriver.start(
             SimulationOptions.defaults().shards(1), limits, 3, Seeds.next("lease clocks"))) {
-      SimulatedKv kv = new SimulatedKv(cluster.connect(), cluster);
+      Kv kv = cluster.connect();
       cluster.setUp(new Request.CreateKeyspace(Leases.KEYSPACE, "", RouteRule.tag()));
       Lease rival = kv.lease(Duration.ofHours(1));
       cluster.run(Duration.ofSeconds(3));
@@ -108,7 +107,7 @@ class LeaseClocksTest {
     try (ClusterDriver cluster =
         ClusterDriver.start(
             SimulationOptions.defaults().shards(3), limits, 3, Seeds.next("lease clocks"))) {
-      SimulatedKv kv = new SimulatedKv(cluster.connect(), cluster);
+      Kv kv = cluster.connect();
       Lease rival = kv.lease(Duration.ofHours(1));
       rival.lock("job").tryLock().orElseThrow().close();
       cluster.run(Duration.ofSeconds(10));
@@ -160,9 +159,9 @@ class LeaseClocksTest {
     return shards.shard(shards.keyspace(Leases.KEYSPACE), utf8(""));
   }
 
-  private static Lease unrenewedLease(ClusterDriver cluster, SimulatedKv kv, long millis) {
-    Renewals renewals = new Renewals(cluster);
+  private static Lease unrenewedLease(ClusterDriver cluster, Kv kv, long millis) {
+    Renewals renewals = new Renewals(cluster, kv);
     renewals.stop();
-    return kv.lease(Duration.ofMillis(millis), renewals);
+    return renewals.lease(Duration.ofMillis(millis));
   }
 }

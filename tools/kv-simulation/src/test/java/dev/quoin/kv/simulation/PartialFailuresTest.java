@@ -12,7 +12,6 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +59,7 @@ class PartialFailuresTest {
   void transactionsDoNotStallWhenALinkBetweenTwoNodesFails(String one, String other) {
     try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
-      Kv kv = new SimulatedKv(cluster.connect(Set.of(one)), cluster);
+      Kv kv = cluster.connect(Set.of(one));
       transfer(kv);
       cluster.cutLink(one, other);
       assertNoStall(cluster, kv);

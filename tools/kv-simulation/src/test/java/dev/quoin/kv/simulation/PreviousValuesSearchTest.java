@@ -20,7 +20,6 @@ import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -109,7 +108,7 @@ class PreviousValuesSearchTest {
   }
 
   private static Keyspace through(ClusterDriver cluster, List<String> nodes) {
-    return new SimulatedKv(cluster.connect(Set.copyOf(nodes)), cluster).keyspace(NAME);
+    return cluster.connect(Set.copyOf(nodes)).keyspace(NAME);
   }
 
   @Test
@@ -182,11 +181,11 @@ class PreviousValuesSearchTest {
       cluster = ClusterDriver.start(options, NodeLimits.TIGHT, _ -> layout, options.nodes(), seed);
       random = cluster.world().random().split();
       cluster.createKeyspace(NAME, "default", RouteRule.whole());
-      counters = new SimulatedKv(cluster.connect(), cluster).keyspace(NAME);
+      counters = cluster.connect().keyspace(NAME);
       for (int key = 0; key < KEYS; key++) {
         counters.increment(utf8("k" + key), 1);
       }
-      Keyspace written = new SimulatedKv(cluster.connect(), cluster).keyspace(NAME);
+      Keyspace written = cluster.connect().keyspace(NAME);
       cluster.thread("writer", () -> write(written));
       cluster.run(Duration.ofSeconds(2));
       watch = counters.watch(KeyRange.all(), OPTIONS);

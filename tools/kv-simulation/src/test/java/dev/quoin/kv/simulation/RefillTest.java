@@ -18,7 +18,6 @@ import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -52,7 +51,7 @@ class RefillTest {
   private Kv recordedClient() {
     ClientTransport transport =
         recording(ClientTransport.class, cluster.world().network().client());
-    return new SimulatedKv(cluster.builder(transport).build(), cluster);
+    return cluster.builder(transport).build();
   }
 
   private <T> T recording(Class<T> type, Object target) {

@@ -14,7 +14,6 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +70,7 @@ class SharedClientTest {
         cluster = started;
         KvClientBuilder builder =
             options.apply(cluster.builder(cluster.world().network().client()));
-        Keyspace keyspace = new SimulatedKv(builder.build(), cluster).keyspace(Kv.DEFAULT_KEYSPACE);
+        Keyspace keyspace = builder.build().keyspace(Kv.DEFAULT_KEYSPACE);
         keyspace.put(utf8("first"), utf8("opens the session"));
         cluster.run(Duration.ofSeconds(1));
         isRunning = true;

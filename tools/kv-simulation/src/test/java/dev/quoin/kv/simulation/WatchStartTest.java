@@ -12,7 +12,6 @@ import dev.quoin.kv.internal.watch.WatchToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,8 +44,7 @@ class WatchStartTest {
   void watchResumesOnANodeThatDoesNotKnowItsKeyspaceYet() {
     try (ClusterDriver cluster = ClusterOperations.start(3, 1)) {
       cluster.cut("n3");
-      Keyspace keyspace =
-          new SimulatedKv(cluster.connect(Set.of("n1", "n2")), cluster).keyspace("new");
+      Keyspace keyspace = cluster.connect(Set.of("n1", "n2")).keyspace("new");
       keyspace.put(utf8("a"), utf8("1"));
       Bytes token;
       try (Watch watch = keyspace.watch(KeyRange.all())) {

@@ -26,7 +26,6 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedNode;
 import dev.quoin.kv.testkit.simulation.internal.World;
 import java.time.Duration;
@@ -124,7 +123,7 @@ final class EventualDrill {
 
   /** Returns the pool's keyspace for a client that can reach only one node. */
   static Keyspace through(ClusterDriver cluster, String node) {
-    return new SimulatedKv(cluster.connect(Set.of(node)), cluster).keyspace(POOL);
+    return cluster.connect(Set.of(node)).keyspace(POOL);
   }
 
   EventualDrill(ClusterDriver cluster) {

@@ -14,7 +14,6 @@ import dev.quoin.kv.simulation.workload.WebShop;
 import dev.quoin.kv.simulation.workload.Workload;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +43,8 @@ final class OrdinaryService {
   OrdinaryService(ClusterDriver cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
-    List<SimulatedKv> clients =
-        Stream.generate(() -> new SimulatedKv(cluster.connect(), cluster))
-            .limit(random.nextInt(1, MAX_CLIENTS + 1))
-            .toList();
+    List<Kv> clients =
+        Stream.<Kv>generate(cluster::connect).limit(random.nextInt(1, MAX_CLIENTS + 1)).toList();
     this.mix = Mix.ordinary(random, clients);
     cluster.world().trace().say("%s clients run %s".formatted(clients.size(), mix.activities()));
     CallFailures failures = new CallFailures(cluster.world());

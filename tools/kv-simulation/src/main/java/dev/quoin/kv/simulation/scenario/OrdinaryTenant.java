@@ -24,7 +24,7 @@ import dev.quoin.kv.testkit.simulation.internal.CallFailures;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures.Cause;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures.Kind;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
+import dev.quoin.kv.testkit.simulation.internal.ForwardingScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -165,9 +165,9 @@ public final class OrdinaryTenant {
    * each {@code period}, and has room for {@code resultBytes} of the values that its writes return.
    */
   public Kv newSlowKv(Duration period, long resultBytes) {
-    Platform prompt = platform();
+    Platform prompt = cluster.newClientPlatform();
     Scheduler slow =
-        new Scheduler() {
+        new ForwardingScheduler(prompt.scheduler()) {
           @Override
           public void execute(Runnable task) {
             long untilNextTurn = period.toNanos() - nanos() % period.toNanos();
@@ -179,9 +179,7 @@ public final class OrdinaryTenant {
             return cluster.world().time().schedule(task, after);
           }
         };
-    KvClientBuilder builder =
-        newBuilder()
-            .platform(new Platform(cluster.world().time(), slow, prompt.random(), prompt.files()));
+    KvClientBuilder builder = newBuilder().platform(prompt.withScheduler(slow));
     return checkedKv(KvClientBuilder.ForSimulation.limitWriteResults(resultBytes, builder));
   }
 
@@ -190,7 +188,7 @@ public final class OrdinaryTenant {
   }
 
   private Kv checkedKv(KvClientBuilder builder) {
-    Kv kv = new SimulatedKv(CallAccounts.keep(cluster.world(), builder).build(), cluster);
+    Kv kv = CallAccounts.keep(cluster.world(), builder).build();
     ShownVersions.check(this, cluster.world(), kv);
     return kv;
   }

@@ -2,6 +2,7 @@ package dev.quoin.kv.simulation.scenario;
 
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.BackupInfo;
@@ -24,7 +25,6 @@ import dev.quoin.kv.testkit.simulation.internal.CallFailures;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures.Cause;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ final class RoutineEvents {
   /** Returns the events for a cluster of {@link #startForTenant}, with a client of their own. */
   static RoutineEvents of(
       ClusterDriver cluster, CallFailures failures, @Nullable OrdinaryTenant tenant) {
-    SimulatedKv client = new SimulatedKv(cluster.connect(), cluster);
+    Kv client = cluster.connect();
     Mix mix = Mix.ordinary(cluster.world().random().split(), List.of(client));
     return new RoutineEvents(
         cluster, new WebShop(cluster, mix), new BulkJobs(cluster, client), failures, tenant);

@@ -11,7 +11,7 @@ import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
+import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.World;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -63,7 +63,7 @@ final class ShownVersions implements CallObserver {
 
   private void readAfter(Request request, Shown shown) {
     // The versions of a keyspace that takes the name say nothing about those of the dropped one.
-    long since = tenant.nanos() - SimulatedKv.TIMEOUT.toNanos();
+    long since = tenant.nanos() - ClusterDriver.CLIENT_TIMEOUT.toNanos();
     var _ =
         kv.keyspace(OrdinaryTenant.KEYSPACE)
             .async()

@@ -18,7 +18,6 @@ import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.RequestFaults;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedProcess;
 import java.time.Duration;
 import java.util.List;
@@ -45,9 +44,7 @@ public final class Testbed implements AutoCloseable {
     private ClientProcess(
         UnaryOperator<ClientTransport> decorator, UnaryOperator<KvClientBuilder> options) {
       ClientTransport transport = decorator.apply(cluster.world().network().client());
-      this.kv =
-          new SimulatedKv(
-              options.apply(cluster.builder(transport)).failFast(false).build(), cluster);
+      this.kv = options.apply(cluster.builder(transport)).failFast(false).build();
     }
 
     /** Returns the client, which waits for an unreachable cluster instead of failing fast. */

@@ -2,11 +2,15 @@ package dev.quoin.kv.simulation.workload;
 
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.Invariants;
 import dev.quoin.kv.testkit.simulation.internal.World;
 import java.time.Duration;
@@ -31,9 +35,9 @@ final class ArrivalOrder {
     this.kind = kind;
   }
 
-  /** Returns the store for the lease of one thread, whose waits can then be checked. */
-  Waiter waiter(TransactionalStore store) {
-    Waiter waiter = new Waiter(store);
+  /** Starts the lease of one thread, whose waits can then be checked. */
+  Waiter waiter(Kv client, Duration leaseTime) {
+    Waiter waiter = new Waiter(client, leaseTime);
     waiters.add(waiter);
     return waiter;
   }
@@ -48,6 +52,7 @@ final class ArrivalOrder {
 
   /** Counts the blocking writes of a lease, which exclude its regular renewals. */
   final class Waiter implements TransactionalStore {
+    final Lease lease;
     private final TransactionalStore store;
     private final List<Hold> later = new ArrayList<>();
     private int writes;
@@ -55,8 +60,9 @@ final class ArrivalOrder {
     private boolean isOvertaken;
     private boolean hasFailedWrite;
 
-    private Waiter(TransactionalStore store) {
-      this.store = store;
+    private Waiter(Kv client, Duration leaseTime) {
+      this.store = ClusterDriver.storeOf(client);
+      this.lease = Leases.begin(client, this, ClusterDriver.platformOf(client), leaseTime);
     }
 
     /** Runs a call that must neither overtake nor be overtaken. */

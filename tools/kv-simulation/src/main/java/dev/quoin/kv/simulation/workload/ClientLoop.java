@@ -6,14 +6,15 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,8 @@ public abstract class ClientLoop {
   final ClusterDriver cluster;
   final Mix mix;
   final SplittableRandom random;
-  final SimulatedKv kv;
+  final Kv kv;
+  final TransactionalStore store;
 
   /** The weakest reads that must see this client's own writes. */
   final ReadOptions ownWrites;
@@ -57,9 +59,10 @@ public abstract class ClientLoop {
     this.ownWrites =
         ReadOptions.of(sendsReadTokens ? Consistency.SEQUENTIAL : Consistency.LINEARIZABLE);
     this.kv = mix.isOrdinary() ? mix.sharedClient(random) : newClient(sendsReadTokens);
+    this.store = ClusterDriver.storeOf(kv);
   }
 
-  private SimulatedKv newClient(boolean sendsReadTokens) {
+  private Kv newClient(boolean sendsReadTokens) {
     KvClientBuilder client = cluster.builder(cluster.world().network().client(), sendsReadTokens);
     // A node forwards the writes of a client that has no session in its own session.
     client.timeout(mix.timeout()).sessions(random.nextInt(4) > 0);
@@ -67,7 +70,7 @@ public abstract class ClientLoop {
     if (random.nextBoolean()) {
       client.batching(BatcherOptions.defaults());
     }
-    return new SimulatedKv(client.build(), cluster);
+    return client.build();
   }
 
   /** Runs one round, which a failed call may cut short. No other round has the same id. */

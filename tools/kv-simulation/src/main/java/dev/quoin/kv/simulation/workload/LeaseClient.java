@@ -29,8 +29,8 @@ final class LeaseClient extends ClientLoop {
     List<Bytes> keys = List.of(utf8(id + "-a"), utf8(id + "-b"));
     boolean isHealed = hasEnded() || mix.isOrdinary();
     Duration time = Duration.ofMillis(isHealed ? 6_000 : random.nextInt(100, 6_000));
-    Renewals renewals = new Renewals(cluster);
-    Lease lease = kv.lease(time, renewals);
+    Renewals renewals = new Renewals(cluster, kv);
+    Lease lease = renewals.lease(time);
     CallDeadlines deadlines = cluster.world().deadlines();
     try {
       Bytes value = value(id);

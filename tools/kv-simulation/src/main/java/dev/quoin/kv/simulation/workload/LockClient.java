@@ -66,8 +66,8 @@ final class LockClient extends ClientLoop {
     this.kind = kind;
     this.holders = holders;
     this.order = order;
-    this.waiter = order.waiter(kv);
-    this.lasting = kv.lease(Duration.ofHours(1), waiter);
+    this.waiter = order.waiter(kv, Duration.ofHours(1));
+    this.lasting = waiter.lease;
   }
 
   /**
@@ -100,10 +100,10 @@ final class LockClient extends ClientLoop {
       acquire(lasting).ifPresent(hold -> use(hold, hold::close));
       return;
     }
-    Renewals renewals = new Renewals(cluster);
+    Renewals renewals = new Renewals(cluster, kv);
     Lease lease =
-        kv.lease(
-            Duration.ofMillis(random.nextInt(100, random.nextBoolean() ? 1_000 : 6_000)), renewals);
+        renewals.lease(
+            Duration.ofMillis(random.nextInt(100, random.nextBoolean() ? 1_000 : 6_000)));
     Optional<Hold> hold = Optional.empty();
     try {
       hold = acquire(lease);

@@ -5,7 +5,6 @@ import dev.quoin.kv.cluster.ClusterOptions;
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
 import dev.quoin.kv.testkit.simulation.internal.RequestFaults;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +40,7 @@ public record Mix(
     RequestFaults.Plan peerFaults,
     Duration timeout,
     int valueBytes,
-    List<SimulatedKv> sharedClients) {
+    List<Kv> sharedClients) {
   /** An ordinary run lasts for minutes, so its callers pause for longer. */
   private static final int ORDINARY_SLOWDOWN = 48;
 
@@ -93,7 +92,7 @@ public record Mix(
   }
 
   /** Returns the choices of an {@code OrdinaryService}, which has no faults to choose. */
-  public static Mix ordinary(SplittableRandom random, List<SimulatedKv> clients) {
+  public static Mix ordinary(SplittableRandom random, List<Kv> clients) {
     // Raw sessions bypass the client.
     List<Activity> activities =
         some(random, Activity.values(), 40).stream()
@@ -156,7 +155,7 @@ public record Mix(
     return !sharedClients.isEmpty();
   }
 
-  public SimulatedKv sharedClient(SplittableRandom random) {
+  public Kv sharedClient(SplittableRandom random) {
     return oneOf(random, sharedClients);
   }
 

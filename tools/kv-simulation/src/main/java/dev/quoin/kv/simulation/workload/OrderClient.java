@@ -96,7 +96,7 @@ final class OrderClient extends ClientLoop {
             checks, steps(id, then), otherwise.isEmpty() ? List.of() : steps(id, otherwise));
     Response.Transacted response;
     try {
-      response = kv.commit(request, mix.timeout().toNanos());
+      response = store.commit(request, mix.timeout().toNanos());
     } catch (KvException e) {
       orders.add(
           new Order(

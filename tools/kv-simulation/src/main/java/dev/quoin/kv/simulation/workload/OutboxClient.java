@@ -111,7 +111,7 @@ final class OutboxClient extends ClientLoop {
     if (routes == 1) {
       kv.keyspace(KEYSPACE).put(keys.get(0), Bytes.EMPTY);
     } else {
-      kv.commit(new Request.Transact(List.of(), puts, List.of()), mix.timeout().toNanos());
+      store.commit(new Request.Transact(List.of(), puts, List.of()), mix.timeout().toNanos());
     }
     keys.forEach(key -> calls.returned.put(key, ++calls.ticks));
     awaited.addAll(keys);

@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.session.SessionWindow;
@@ -13,7 +14,6 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ final class RawSessionClient extends ClientLoop {
   /** Creates the keyspaces, which needs a cluster without faults. */
   RawSessionClient(ClusterDriver cluster, Mix mix) {
     super("raw", cluster, mix);
-    String pool = cluster.shardMap().keyspace(SimulatedKv.DEFAULT_KEYSPACE).pool();
+    String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     cluster.setUp(new Request.CreateKeyspace(KEYSPACE, pool, RouteRule.whole()));
     cluster.setUp(new Request.CreateKeyspace(DROPPED, pool, RouteRule.whole()));
   }

@@ -162,7 +162,8 @@ final class ReservationClient extends ClientLoop {
   }
 
   private List<Response> commit(List<Request> steps) {
-    return kv.commit(new Request.Transact(List.of(), steps, List.of()), mix.timeout().toNanos())
+    return store
+        .commit(new Request.Transact(List.of(), steps, List.of()), mix.timeout().toNanos())
         .responses();
   }
 

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -67,7 +66,7 @@ final class StockClient extends ClientLoop implements TransactionalStore {
   private StockClient(String name, Team team, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.team = team;
-    this.transactions = new TransactionRunner(this, kv.platform(), mix.timeout());
+    this.transactions = new TransactionRunner(this, ClusterDriver.platformOf(kv), mix.timeout());
   }
 
   static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
@@ -130,7 +129,7 @@ final class StockClient extends ClientLoop implements TransactionalStore {
 
   @Override
   public Keyspace validatedReads(String name) {
-    return kv.validatedReads(name);
+    return store.validatedReads(name);
   }
 
   @Override
@@ -139,17 +138,12 @@ final class StockClient extends ClientLoop implements TransactionalStore {
         request.then().isEmpty()
             ? List.of()
             : Stream.concat(request.then().stream(), appends.stream()).toList();
-    return kv.commit(new Request.Transact(request.checks(), steps, List.of()), nanos);
+    return store.commit(new Request.Transact(request.checks(), steps, List.of()), nanos);
   }
 
   @Override
   public void pause(Duration time) {
-    kv.pause(time);
-  }
-
-  @Override
-  public void await(CompletableFuture<?> event, Duration atMost) {
-    kv.await(event, atMost);
+    store.pause(time);
   }
 
   @Override

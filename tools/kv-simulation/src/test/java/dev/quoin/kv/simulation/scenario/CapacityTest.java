@@ -20,7 +20,6 @@ import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -138,7 +137,7 @@ class CapacityTest {
       String leader = BackupDrill.leader(cluster);
       cluster.cutLink(leader, leader.equals("n1") ? "n2" : "n1");
       cluster.run(Duration.ofSeconds(3));
-      Kv operator = new SimulatedKv(cluster.connect(Set.of(leader)), cluster);
+      Kv operator = cluster.connect(Set.of(leader));
       Keyspace cache = cluster.client().keyspace("cache");
       putAtOnce(cluster, cache);
       for (int round = 0; round < ROUNDS; round++) {

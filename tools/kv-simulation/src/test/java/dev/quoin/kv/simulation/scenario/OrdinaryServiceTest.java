@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.simulation.scenario.RoutineEvents.Event;
 import dev.quoin.kv.spi.message.Request;
@@ -44,7 +45,10 @@ class OrdinaryServiceTest {
         SimulationOptions.defaults()
             .door(node ->
                 (context, request, responder) -> {
-                  if (request instanceof Request.Put && ++puts[0] == 50) {
+                  // In an eventual pool, the client would turn to another replica.
+                  if (request instanceof Request.Put put
+                      && put.keyspace().equals(Kv.DEFAULT_KEYSPACE)
+                      && ++puts[0] == 50) {
                     responder.fail(KvException.notApplied(ErrorCode.NO_SPACE, "full"));
                   } else {
                     node.handle(context, request, responder);

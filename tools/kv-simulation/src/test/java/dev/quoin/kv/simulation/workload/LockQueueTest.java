@@ -6,6 +6,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Semaphore;
@@ -21,8 +22,6 @@ import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.Renewals;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedKv;
-import dev.quoin.kv.testkit.simulation.internal.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +51,8 @@ class LockQueueTest {
           requests++;
         }
       };
-  private final SimulatedKv kv =
-      new SimulatedKv(
-          cluster.builder(cluster.world().network().client()).listener(counter).build(), cluster);
+  private final Kv kv =
+      cluster.builder(cluster.world().network().client()).listener(counter).build();
 
   @AfterEach
   void close() {
@@ -97,7 +95,7 @@ class LockQueueTest {
   }
 
   private Lease leaseWithClockAhead(long millis) {
-    Platform platform = cluster.world().time().platform();
+    Platform platform = ClusterDriver.platformOf(kv);
     Clock clock =
         new Clock() {
           @Override
@@ -107,10 +105,10 @@ class LockQueueTest {
 
           @Override
           public long wallMillis() {
-            return SimulatedProcess.EPOCH_MILLIS + platform.clock().wallMillis() + millis;
+            return platform.clock().wallMillis() + millis;
           }
         };
-    return Leases.begin(kv, kv, platform.withClock(clock), LEASE);
+    return Leases.begin(kv, ClusterDriver.storeOf(kv), platform.withClock(clock), LEASE);
   }
 
   @ParameterizedTest
@@ -130,8 +128,8 @@ class LockQueueTest {
             kind,
             workers,
             i -> {
-              ArrivalOrder.Waiter waiter = order.waiter(kv);
-              Supplier<Hold> call = acquiring(kind, kv.lease(LEASE, waiter));
+              ArrivalOrder.Waiter waiter = order.waiter(kv, LEASE);
+              Supplier<Hold> call = acquiring(kind, waiter.lease);
               return () -> waiter.check(call);
             });
 
@@ -233,8 +231,8 @@ class LockQueueTest {
   @Test
   void waiterThatMissedRenewalsBeginsItsHoldWithARenewedLease() {
     Hold first = Kind.LOCK.acquire(kv.lease(LEASE), WAIT);
-    Renewals renewals = new Renewals(cluster);
-    Lease lease = kv.lease(Duration.ofSeconds(10), renewals);
+    Renewals renewals = new Renewals(cluster, kv);
+    Lease lease = renewals.lease(Duration.ofSeconds(10));
     renewals.stop();
     cluster.thread(
         "holder",
@@ -250,9 +248,11 @@ class LockQueueTest {
   /** A later waiter could have found the ticket expired. */
   @Test
   void waiterWhoseLeaseWasRenewedTooLateJoinsAgain() {
-    Platform platform = cluster.world().time().platform();
+    Platform platform = ClusterDriver.platformOf(kv);
     FakeClock clock = new FakeClock(platform.clock());
-    Lease late = Leases.begin(kv, kv, platform.withClock(clock), Duration.ofSeconds(30));
+    Lease late =
+        Leases.begin(
+            kv, ClusterDriver.storeOf(kv), platform.withClock(clock), Duration.ofSeconds(30));
     List<Lease> served = new ArrayList<>();
     Lease punctual = kv.lease(LEASE);
     Hold first = Kind.LOCK.acquire(kv.lease(LEASE), WAIT);

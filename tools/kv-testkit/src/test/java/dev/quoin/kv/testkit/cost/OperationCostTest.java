@@ -125,7 +125,7 @@ final class OperationCostTest {
       check("replicated", kv, costOf);
 
       Map<String, Cost> costs = new LinkedHashMap<>();
-      costs.put("replicated burst 256", onNewThread(costOf, () -> burst(keyspace)));
+      costs.put("replicated burst 256", onNewThread(costOf, () -> burst(keyspace, steady)));
       steady.run(IDLE_AFTER);
       Runnable minute = () -> steady.run(Duration.ofMinutes(1));
       costs.put(
@@ -201,16 +201,13 @@ final class OperationCostTest {
   }
 
   /** Starts {@link #BURST} puts at once, spread over all shards, and waits for them. */
-  private static void burst(Keyspace keyspace) {
+  private static void burst(Keyspace keyspace, SteadyCluster steady) {
     Bytes value = Bytes.copyOf(new byte[VALUE_BYTES[0]]);
     List<CompletableFuture<Version>> puts =
-        IntStream.range(1, BURST)
+        IntStream.range(0, BURST)
             .mapToObj(i -> keyspace.async().put(Bytes.utf8("burst:" + i), value))
             .toList();
-    do {
-      keyspace.put(Bytes.utf8("burst:0"), value);
-    } while (!puts.stream().allMatch(CompletableFuture::isDone));
-    puts.forEach(CompletableFuture::join);
+    puts.forEach(steady::await);
   }
 
   /** The part of a real cluster that the simulation replaces. */

@@ -1,6 +1,7 @@
 package dev.quoin.kv.testkit.cost;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.cluster.ClusterOptions;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.log.PhysicalLog;
@@ -15,6 +16,7 @@ import dev.quoin.kv.testkit.simulation.internal.NodeLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A simulated cluster whose work can be counted: three nodes with twelve shards, the default log
@@ -76,8 +78,12 @@ public final class SteadyCluster implements AutoCloseable {
     return simulated.withFiles(Platform.system().files());
   }
 
+  /**
+   * Returns a client without the simulation's check of deadlines, which allocates for each call.
+   */
   public Kv client() {
-    return cluster.client();
+    KvClientBuilder builder = cluster.builder(cluster.world().network().client()).failFast(false);
+    return KvClientBuilder.ForSimulation.followCalls((_, _) -> () -> {}, builder).build();
   }
 
   /** Starts an application thread, which ends with the cluster. */
@@ -88,6 +94,11 @@ public final class SteadyCluster implements AutoCloseable {
   /** Lets simulated time pass. */
   public void run(Duration time) {
     cluster.run(time);
+  }
+
+  /** Runs the simulation until a call has succeeded. */
+  public void await(CompletableFuture<?> call) {
+    var _ = cluster.await(call);
   }
 
   /** Returns how many messages the nodes have sent to each other. */

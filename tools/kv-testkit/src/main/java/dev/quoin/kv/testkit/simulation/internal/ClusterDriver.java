@@ -13,7 +13,9 @@ import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.cluster.LayoutOptions;
 import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -32,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * documents the methods that applications use, and adds what Quoin's own searches need.
  */
 public final class ClusterDriver implements AutoCloseable {
+  /** The timeout of {@link #client}, which outlasts the faults of most tests. */
+  public static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(30);
+
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** More events than this at one instant indicate a livelock. */
@@ -64,6 +68,7 @@ public final class ClusterDriver implements AutoCloseable {
   private final World world;
   private final Map<String, SimulatedNode> nodes = new TreeMap<>();
   private final List<SimulatedThread> threads = new ArrayList<>();
+  private final List<SimulatedApplication> applications = new ArrayList<>();
 
   /** The epoch of the last catalog that {@link #isSettled} evaluated. */
   private long evaluatedEpoch = -1;
@@ -71,7 +76,7 @@ public final class ClusterDriver implements AutoCloseable {
   private boolean settled;
 
   /** Created on first use, so that it does not change the runs of seeds that never need it. */
-  private @Nullable SimulatedApplication application;
+  private @Nullable Platform platform;
 
   private ClusterDriver(
       SimulationOptions options,
@@ -208,14 +213,32 @@ public final class ClusterDriver implements AutoCloseable {
   }
 
   public Kv client() {
-    return new SimulatedKv(builder(world.network().client()).failFast(false).build(), this);
+    return builder(world.network().client()).timeout(CLIENT_TIMEOUT).failFast(false).build();
   }
 
   public Platform platform() {
-    if (application == null) {
-      application = new SimulatedApplication(this);
+    if (platform == null) {
+      platform = startApplication().platform();
     }
-    return application.platform;
+    return platform;
+  }
+
+  private SimulatedApplication startApplication() {
+    applications.add(SimulatedApplication.start(this));
+    return applications.getLast();
+  }
+
+  /** Starts the process of a client, whose blocking calls advance the simulation. */
+  public Platform newClientPlatform() {
+    return startApplication().clientPlatform();
+  }
+
+  public static Platform platformOf(Kv client) {
+    return ((RemoteKeyspace) client.keyspace(Kv.DEFAULT_KEYSPACE)).platform();
+  }
+
+  public static TransactionalStore storeOf(Kv client) {
+    return ((RemoteKeyspace) client.keyspace(Kv.DEFAULT_KEYSPACE)).transactions();
   }
 
   /** Returns a keyspace of a new client, whose calls are checked against their deadlines. */
@@ -223,12 +246,12 @@ public final class ClusterDriver implements AutoCloseable {
     return world.deadlines().checked(connect().keyspace(name).async());
   }
 
-  /** Returns a client for asynchronous calls only. Blocking calls would never return. */
+  /** Returns a client with default settings. */
   public KvClient connect() {
     return connect(world.network().client());
   }
 
-  /** Returns an asynchronous client that can reach only these nodes. */
+  /** Returns a client that can reach only these nodes. */
   public KvClient connect(Set<String> reached) {
     return connect(
         new RestrictedTransport(
@@ -239,23 +262,21 @@ public final class ClusterDriver implements AutoCloseable {
     return builder(transport).build();
   }
 
-  /** Returns an asynchronous client that does not retry writes in doubt. */
+  /** Returns a client that does not retry writes in doubt. */
   public KvClient connectWithoutSessions() {
     return builder(world.network().client()).sessions(false).build();
   }
 
-  /** Returns the builder of an asynchronous client with default settings. */
+  /** Returns the builder of a client with default settings. */
   public KvClientBuilder builder(ClientTransport transport) {
     return builder(transport, true);
   }
 
   public KvClientBuilder builder(ClientTransport transport, boolean sendsReadTokens) {
-    SplittableRandom random = world.random().split();
-    SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
-    return KvClient.builder()
+    return KvClientBuilder.ForSimulation.followCalls(world.deadlines()::follow, KvClient.builder())
         .endpoints(nodes.values().stream().map(it -> it.endpoint.toString()).toArray(String[]::new))
         .transport(new SimulatedClientTransport(transport, world, sendsReadTokens))
-        .platform(new Platform(world.time(), process, random::nextLong, Platform.system().files()));
+        .platform(newClientPlatform());
   }
 
   public void thread(String name, Runnable body) {
@@ -497,9 +518,7 @@ public final class ClusterDriver implements AutoCloseable {
   @Override
   public void close() {
     threads.forEach(SimulatedThread::end);
-    if (application != null) {
-      application.end();
-    }
+    List.copyOf(applications).forEach(SimulatedApplication::end);
     nodes.values().forEach(SimulatedNode::abortThreads);
   }
 

@@ -1,42 +1,56 @@
 package dev.quoin.kv.testkit.simulation.internal;
 
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The process behind {@link ClusterDriver#platform}. Unlike in a node's, the thread that drives the
- * simulation may wait in it too.
+ * The process of an application or a client. Unlike in a node's, the thread that drives the
+ * simulation may wait in it too, and then runs the simulation until its wait is over.
  */
-final class SimulatedApplication implements Scheduler {
-  final Platform platform;
+final class SimulatedApplication extends ForwardingScheduler {
   private final ClusterDriver cluster;
   private final SimulatedProcess process;
+  private final SplittableRandom random;
 
-  SimulatedApplication(ClusterDriver cluster) {
+  private SimulatedApplication(
+      ClusterDriver cluster, SimulatedProcess process, SplittableRandom random) {
+    super(process);
+    this.cluster = cluster;
+    this.process = process;
+    this.random = random;
+  }
+
+  static SimulatedApplication start(ClusterDriver cluster) {
     World world = cluster.world();
     SplittableRandom random = world.random().split();
-    this.cluster = cluster;
-    this.process = new SimulatedProcess(world.time(), random.split(), world::defect);
+    SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     process.setSkew(0);
-    this.platform = new Platform(process, this, random::nextLong, Platform.system().files());
+    return new SimulatedApplication(cluster, process, random);
   }
 
-  @Override
-  public void execute(Runnable task) {
-    process.execute(task);
+  /** Returns a platform whose monotonic clock drifts, like that of a node. */
+  Platform platform() {
+    return new Platform(process, this, random::nextLong, Platform.system().files());
   }
 
-  @Override
-  public Cancellable schedule(Runnable task, Duration delay) {
-    return process.schedule(task, delay);
-  }
+  /** Returns a platform on the clock of the network, which takes a call's deadline as it is. */
+  Platform clientPlatform() {
+    return platform()
+        .withClock(
+            new Clock() {
+              @Override
+              public long nanos() {
+                return cluster.world().time().nanos();
+              }
 
-  @Override
-  public void executeBlocking(Runnable task) {
-    process.executeBlocking(task);
+              @Override
+              public long wallMillis() {
+                return process.wallMillis();
+              }
+            });
   }
 
   @Override
@@ -45,6 +59,23 @@ final class SimulatedApplication implements Scheduler {
       cluster.until("a wait of the application to end", future::isDone);
     } else {
       process.await(future);
+    }
+  }
+
+  @Override
+  public boolean awaitNanos(CompletableFuture<?> future, long nanos) {
+    if (future.isDone()) {
+      return true;
+    }
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    var _ = future.whenComplete((_, _) -> over.complete(true));
+    // A wait without a limit would overflow the time of its end.
+    Duration time = Duration.ofNanos(Math.clamp(nanos, 0, Long.MAX_VALUE / 4));
+    Cancellable timer = cluster.world().time().schedule(() -> over.complete(false), time);
+    try {
+      return cluster.await(over);
+    } finally {
+      timer.cancel();
     }
   }
 
