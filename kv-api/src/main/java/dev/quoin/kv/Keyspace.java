@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * users.compareAndSet(entry.key(), entry.version(), utf8("Alicia"));
  * }</pre>
  *
- * <p><b>Limits.</b> A key has 1 to 480 bytes. A value may be empty, and may have up to 1 MiB by
- * default or up to 16 MiB if the keyspace was created with a higher limit. An empty key fails with
- * {@link ErrorCode#INVALID_ARGUMENT}, and an oversized key or value with {@link
- * ErrorCode#TOO_LARGE}.
+ * <p><b>Limits.</b> A key has 1 to 480 bytes by default, and up to 4 KiB if the limit was raised. A
+ * value may be empty, and may have up to 1 MiB by default or up to 16 MiB if the keyspace was
+ * created with a higher limit. An empty key fails with {@link ErrorCode#INVALID_ARGUMENT}, and an
+ * oversized key or value with {@link ErrorCode#TOO_LARGE}.
  *
  * <p><b>Failures.</b> Any operation may throw {@link KvException}, for example with {@link
  * ErrorCode#DEADLINE_EXCEEDED} if it exceeds {@link #timeout}. A failed read changes nothing. After
@@ -31,6 +31,20 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Eventually consistent pools</b> support only unconditional writes. Conditional writes,
  * {@link #increment}, {@link #append}, {@link #expire}, {@link Expiry#KEPT}, watches and
  * transactions fail there with {@link ErrorCode#UNSUPPORTED}.
+ *
+ * <p><b>Wrappers.</b> You may implement this interface around one of Quoin's keyspaces. Map views,
+ * tables and caches on such a wrapper still give only durable answers, provided that its {@code
+ * get} and {@code getAll} call the wrapped keyspace on the same thread, rather than answer from a
+ * cache. A call that finds nothing to write may repeat its read for that. They lose the following:
+ *
+ * <ul>
+ *   <li>Bulk calls of a map view or a cache wait for the disk after each write, not once, and
+ *       writes whose loss is harmless wait too.
+ *   <li>A near cache keeps nothing, and a mirror learns of an expiry only when the store reports
+ *       it.
+ *   <li>Caches use the system's clock, and tables plan their reads as for a remote store.
+ *   <li>A transaction or a view cannot tell that the keyspace belongs to another store.
+ * </ul>
  *
  * <p>Instances are thread-safe and may be used from virtual threads.
  */

@@ -1,8 +1,7 @@
 package dev.quoin.kv;
 
-import dev.quoin.kv.api.internal.BulkWrites;
-import dev.quoin.kv.api.internal.DurableReads;
-import dev.quoin.kv.api.internal.DurableReads.Ends;
+import dev.quoin.kv.api.internal.DurableCalls;
+import dev.quoin.kv.api.internal.DurableCalls.Ends;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -33,12 +32,12 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   private final TypedKeyspace<K, V> keyspace;
   private final Expiry expiry;
-  private final @Nullable DurableReads<Bytes, dev.quoin.kv.Entry> durable;
+  private final DurableCalls<Keyspace, Bytes, dev.quoin.kv.Entry> durable;
 
   TypedMap(TypedKeyspace<K, V> keyspace, Expiry expiry) {
     this.keyspace = keyspace;
     this.expiry = expiry;
-    this.durable = DurableReads.of(keyspace.keyspace());
+    this.durable = DurableCalls.of(keyspace.keyspace(), Keyspace::get, Keyspace::getAll);
   }
 
   /** The value of an entry before and after an update; null means absent. */
@@ -89,15 +88,13 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       try {
         after = applies ? next.apply(before) : before;
       } catch (RuntimeException e) {
-        if (durable != null && !(e instanceof KvException)) {
+        if (!(e instanceof KvException)) {
           durable.awaitDurableBefore(e, List.of(keyspace.encodeKey(key)));
         }
         throw e;
       }
       if (!applies || (found == null && after == null)) {
-        if (durable != null) {
-          durable.awaitDurable(List.of(keyspace.encodeKey(key)));
-        }
+        durable.awaitDurable(List.of(keyspace.encodeKey(key)));
         return new Change<>(before, before);
       } else if (tryWrite(key, found, after)) {
         return new Change<>(before, after);
@@ -108,7 +105,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   private @Nullable TypedEntry<K, V> read(K key, @Nullable Ends ends) {
     Optional<TypedEntry<K, V>> found =
-        durable == null || ends == null
+        ends == null
             ? keyspace.get(key)
             : durable.getToWrite(keyspace.encodeKey(key), ends).map(keyspace::decode);
     return found.orElse(null);
@@ -116,9 +113,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   /** Ends a bulk call whose last reads may have led to no write. */
   private void awaitDurableScans() {
-    if (durable != null) {
-      durable.awaitDurableScans(ANY_KEY);
-    }
+    durable.awaitDurableScans(ANY_KEY);
   }
 
   /**
@@ -323,17 +318,15 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
    * function may look at the map, so each change is applied at once, and only the sync is shared.
    */
   private <T> boolean changeEach(Stream<T> items, BiPredicate<TypedMap<K, V>, T> change) {
-    return BulkWrites.run(
-        keyspace.keyspace(),
-        view -> {
-          TypedMap<K, V> map = new TypedMap<>(new TypedKeyspace<>(view, keyspace.codecs()), expiry);
-          boolean isChanged = false;
-          for (Iterator<T> each = items.iterator(); each.hasNext(); ) {
-            isChanged |= change.test(map, each.next());
-          }
-          map.awaitDurableScans();
-          return isChanged;
-        });
+    return durable.inBulk(view -> {
+      TypedMap<K, V> map = new TypedMap<>(new TypedKeyspace<>(view, keyspace.codecs()), expiry);
+      boolean isChanged = false;
+      for (Iterator<T> each = items.iterator(); each.hasNext(); ) {
+        isChanged |= change.test(map, each.next());
+      }
+      map.awaitDurableScans();
+      return isChanged;
+    });
   }
 
   private boolean removeEntries(Predicate<Map.Entry<K, V>> filter) {

@@ -16,33 +16,22 @@ import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.client.call.Bulkhead;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.call.FirstUse;
-import dev.quoin.kv.client.keyspace.ClientAsyncKeyspace;
-import dev.quoin.kv.client.keyspace.ClientKeyspace;
-import dev.quoin.kv.client.keyspace.ClientSnapshot;
-import dev.quoin.kv.client.keyspace.ClientTransactions;
-import dev.quoin.kv.client.keyspace.ClientWatches;
+import dev.quoin.kv.client.keyspace.RemoteStore;
 import dev.quoin.kv.client.pool.Breakers;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.internal.call.AcceptedCalls;
-import dev.quoin.kv.internal.call.KeyspaceChanges;
-import dev.quoin.kv.internal.call.SnapshotView;
-import dev.quoin.kv.internal.call.WriteWait;
-import dev.quoin.kv.internal.lease.Leases;
-import dev.quoin.kv.internal.transaction.TransactionRunner;
+import dev.quoin.kv.internal.kv.StoreKv;
 import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Closers;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -94,14 +83,11 @@ public final class KvClient implements Kv, BackupSource {
   private final ClientTransport transport;
   private final Duration timeout;
   private final Duration closeTimeout;
-  private final Platform platform;
   private final Scheduler scheduler;
   private final AcceptedCalls accepted;
   private final ClientListener listener;
   private final boolean ownsTransport;
-  private final ClientTransactions blocking;
-  private final TransactionRunner transactions;
-  private final ClientSnapshot.Openings openings = new ClientSnapshot.Openings();
+  private final StoreKv api;
   private final Closers closeActions = new Closers();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -125,13 +111,11 @@ public final class KvClient implements Kv, BackupSource {
     this.transport = transport;
     this.timeout = builder.timeout;
     this.closeTimeout = builder.closeTimeout;
-    this.platform = builder.platform;
     this.scheduler = builder.platform.scheduler();
     this.accepted = calls.accepted();
     this.listener = listener;
     this.ownsTransport = builder.ownsTransport;
-    this.blocking = new ClientTransactions(calls, this::keyspace, maps);
-    this.transactions = new TransactionRunner(blocking, platform, timeout);
+    this.api = new StoreKv(this, new RemoteStore(calls, maps, builder.platform), timeout);
   }
 
   /** Returns a new builder with the default settings. */
@@ -141,140 +125,74 @@ public final class KvClient implements Kv, BackupSource {
 
   @Override
   public Keyspace keyspace(String name) {
-    Arguments.checkKeyspace(name);
-    accepted.checkOpen();
-    return new ClientKeyspace(
-        new ClientAsyncKeyspace(calls, name, timeout),
-        new ClientAsyncKeyspace(calls.async(), name, timeout),
-        blocking,
-        platform);
+    return api.keyspace(name);
+  }
+
+  @Override
+  public Set<String> keyspaces() {
+    return api.keyspaces();
+  }
+
+  @Override
+  public void createKeyspace(String name, Route route) {
+    api.createKeyspace(name, route);
+  }
+
+  @Override
+  public void dropKeyspace(String name) {
+    api.dropKeyspace(name);
+  }
+
+  @Override
+  public SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
+    return api.raiseLimits(keyspace, keyBytes, valueBytes);
+  }
+
+  @Override
+  public Capacity capacity(String keyspace) {
+    return api.capacity(keyspace);
+  }
+
+  @Override
+  public void setCapacity(String keyspace, Capacity capacity) {
+    api.setCapacity(keyspace, capacity);
   }
 
   @Override
   public <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
-    accepted.checkOpen();
-    return transactions.run(work);
+    return api.transact(work);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return accepted.transactAsync(
-        timeout,
-        WriteWait.limitNanos(Arguments.nanos(timeout)),
-        left -> transactions.run(work, left));
+    return api.transactAsync(work);
   }
 
   @Override
   public TransactionResult transact(TransactionRequest request) {
-    accepted.checkOpen();
-    return transactions.run(request);
+    return api.transact(request);
+  }
+
+  @Override
+  public OpenTransaction begin() {
+    return api.begin();
   }
 
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    return SnapshotView.run(this, keyspaces, lifetime, work);
+    return api.read(keyspaces, lifetime, work);
   }
 
   @Override
   public OpenReadView openView(Set<String> keyspaces, Duration lifetime) {
-    SnapshotView.Requests requests =
-        new ClientSnapshot(calls, openings, platform.clock(), scheduler);
-    return SnapshotView.open(this, requests, timeout, keyspaces, lifetime);
-  }
-
-  @Override
-  public OpenTransaction begin() {
-    accepted.checkOpen();
-    return transactions.begin();
+    return api.openView(keyspaces, lifetime);
   }
 
   @Override
   public Lease lease(Duration time) {
-    accepted.checkOpen();
-    return Leases.begin(this, blocking, platform, time);
-  }
-
-  @Override
-  public Set<String> keyspaces() {
-    return call(
-        new Request.ListKeyspaces(),
-        Response.Names.class,
-        names -> Collections.unmodifiableSet(new TreeSet<>(names.names())));
-  }
-
-  @Override
-  public void createKeyspace(String name, Route route) {
-    keyspaceChanges().create(name, route);
-  }
-
-  @Override
-  public void dropKeyspace(String name) {
-    keyspaceChanges().drop(name);
-  }
-
-  private KeyspaceChanges keyspaceChanges() {
-    return new KeyspaceChanges(
-        (request, time) ->
-            calls.await(calls.call(Arguments.nanos(time), request, Function.identity())),
-        platform.clock(),
-        timeout);
-  }
-
-  @Override
-  public SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
-    Request.RaiseLimits raise = new Request.RaiseLimits(keyspace, keyBytes, valueBytes);
-    Arguments.checkLimits(raise);
-    return call(raise, Response.Limited.class, Response.Limited::limits);
-  }
-
-  @Override
-  public Capacity capacity(String keyspace) {
-    Arguments.checkKeyspace(keyspace);
-    return call(
-        new Request.GetCapacity(keyspace), Response.Bounded.class, Response.Bounded::capacity);
-  }
-
-  @Override
-  public void setCapacity(String keyspace, Capacity capacity) {
-    Arguments.checkKeyspace(keyspace);
-    var _ = call(new Request.SetCapacity(keyspace, capacity), Response.Done.class, done -> done);
-  }
-
-  /**
-   * Sends a transaction request without blocking. This is a low-level method for callers that
-   * manage their own waiting; most applications should use {@link #transact}.
-   *
-   * @param time the timeout of the call
-   */
-  public CompletableFuture<Response.Transacted> commit(Request.Transact request, Duration time) {
-    return calls
-        .async()
-        .call(Arguments.nanos(time), request, Response.Transacted.class, done -> done);
-  }
-
-  /**
-   * Sends a request that opens, reads or closes a snapshot, without blocking. This is a low-level
-   * method for callers that manage their own waiting; most applications should use {@link #read}.
-   *
-   * @param time the timeout of the call
-   */
-  public CompletableFuture<Response> snapshot(Request request, Duration time) {
-    if (!(request instanceof Request.OpenSnapshot
-        || request instanceof Request.ReadSnapshot
-        || request instanceof Request.CloseSnapshot)) {
-      throw new IllegalArgumentException("not a request for a snapshot: " + request);
-    }
-    return calls.async().call(Arguments.nanos(time), request, Function.identity());
-  }
-
-  /**
-   * Polls once for changes without blocking. This is a low-level method for callers that manage
-   * their own waiting; most applications should use {@link Keyspace#watch}.
-   */
-  public CompletableFuture<Response.Changes> changes(Request.Watch request) {
-    return new ClientWatches(calls.async(), Arguments.nanos(timeout)).ask(request);
+    return api.lease(time);
   }
 
   /**
@@ -284,7 +202,7 @@ public final class KvClient implements Kv, BackupSource {
    *     responds; {@code CLOSED} if the client is closed
    */
   public Map<String, String> describe() {
-    return call(new Request.Describe(), Response.Described.class, Response.Described::facts);
+    return api.call(new Request.Describe(), Response.Described.class).facts();
   }
 
   /**
@@ -294,16 +212,12 @@ public final class KvClient implements Kv, BackupSource {
    *     responds; {@code CLOSED} if the client is closed
    */
   public void ping() {
-    var _ = call(new Request.Ping(), Response.Done.class, done -> done);
+    var _ = api.call(new Request.Ping(), Response.Done.class);
   }
 
   @Override
   public Bytes export(Bytes call) {
-    return call(new Request.Export(call), Response.Exported.class, Response.Exported::answer);
-  }
-
-  private <R extends Response, T> T call(Request request, Class<R> kind, Function<R, T> decoder) {
-    return calls.await(calls.call(Arguments.nanos(timeout), request, kind, decoder));
+    return api.call(new Request.Export(call), Response.Exported.class).answer();
   }
 
   /** Returns the cluster administration API, which is usable until this client is closed. */

@@ -2,8 +2,8 @@
  * The client for a Quoin server or cluster, with the same API as the embedded store. Start at
  * {@link dev.quoin.kv.client.KvClient}.
  *
- * <p>The subpackages are internal. {@code ClientKeyspace} turns an operation into a request, and
- * {@code Calls} starts it on a chain of interceptors, most of which {@link
+ * <p>The subpackages are internal. {@code RemoteStore} takes the request of each call, and {@code
+ * Calls} starts it on a chain of interceptors, most of which {@link
  * dev.quoin.kv.client.KvClientBuilder} assembles. A call passes these stages in order, except those
  * that its kind or the client's options do not need:
  *

@@ -8,11 +8,12 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.client.keyspace.BlockingCalls;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,8 @@ public final class ClientFixture {
   /** Returns the keyspace whose futures complete directly, without the callback executor. */
   public AsyncKeyspace keyspace() {
     if (keyspace == null) {
-      keyspace = BlockingCalls.of(client().keyspace("users"));
+      // These futures complete directly, as those of blocking calls do.
+      keyspace = ForwardingStore.decorate(client().keyspace("users"), Store::background).async();
     }
     return keyspace;
   }

@@ -7,14 +7,11 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.internal.wire.ResponseSize;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,26 +25,24 @@ abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
   /** The completion of the future with a result, and the heap that this result holds. */
   record Done(Runnable completion, long resultBytes) {}
 
+  /** The work of a call, which takes what is left of its timeout. */
+  interface Work<T> {
+    T run(LocalStore view, long nanos);
+  }
+
   final EmbeddedStore store;
   final Deadline deadline;
-  private final EmbeddedKeyspace keyspace;
-  private final Function<EmbeddedKeyspace, T> operation;
+  private final Work<T> operation;
   private final CompletableFuture<T> future = new CompletableFuture<>();
 
   private final long bytes;
   private final List<Bytes> values;
 
   /** Creates a call that holds {@code bytes} of heap, including its large {@code values}. */
-  AsyncCall(
-      EmbeddedStore store,
-      EmbeddedKeyspace keyspace,
-      long bytes,
-      List<Bytes> values,
-      Function<EmbeddedKeyspace, T> operation) {
+  AsyncCall(EmbeddedStore store, long nanos, long bytes, List<Bytes> values, Work<T> operation) {
     this.store = store;
-    this.keyspace = keyspace;
     this.operation = operation;
-    this.deadline = new Deadline(store.clock, keyspace.timeout());
+    this.deadline = Deadline.after(store.clock, nanos);
 
     this.bytes = bytes;
     this.values = values;
@@ -73,7 +68,7 @@ abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
   final void runBlocking(Consumer<Done> next) {
     Done done;
     try {
-      done = execute(UnaryOperator.identity());
+      done = execute(store.local);
     } catch (RuntimeException | Error e) {
       fail(e);
       return;
@@ -91,13 +86,12 @@ abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
   abstract void queue(Runnable completion, long resultBytes);
 
   /** Applies the operation, unless the call has timed out or was cancelled in the queue. */
-  final Done execute(UnaryOperator<EmbeddedKeyspace> view) {
+  final Done execute(LocalStore view) {
     if (future.isDone()) {
       return new Done(() -> {}, 0);
     }
     deadline.check(Outcome.NOT_APPLIED);
-    Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
-    T result = operation.apply(view.apply(keyspace.withTimeout(remaining)));
+    T result = operation.run(view, Math.max(1, deadline.remainingNanos()));
     return new Done(() -> future.complete(result), heapBytes(result));
   }
 

@@ -2,7 +2,6 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.internal.call.LargeResults;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An asynchronous read. If its result does not fit, it runs once more when there is room. */
@@ -10,12 +9,8 @@ final class AsyncRead<T> extends AsyncCall<T> {
   /** Set before the read is repeated. */
   private LargeResults.@Nullable ReadRoom room;
 
-  AsyncRead(
-      EmbeddedStore store,
-      EmbeddedKeyspace keyspace,
-      long bytes,
-      Function<EmbeddedKeyspace, T> operation) {
-    super(store, keyspace, bytes, List.of(), operation);
+  AsyncRead(EmbeddedStore store, long nanos, long bytes, Work<T> operation) {
+    super(store, nanos, bytes, List.of(), operation);
   }
 
   @Override

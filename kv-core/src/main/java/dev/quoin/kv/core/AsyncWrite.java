@@ -3,7 +3,6 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.internal.call.WriteResults;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An asynchronous write, which runs at most once. If it returns values, it first reserves room. */
@@ -17,13 +16,13 @@ final class AsyncWrite<T> extends AsyncCall<T> implements SyncGroup.Answer<Async
 
   AsyncWrite(
       EmbeddedStore store,
-      EmbeddedKeyspace keyspace,
+      long nanos,
       long bytes,
       List<Bytes> values,
       boolean returnsValues,
       boolean defersSync,
-      Function<EmbeddedKeyspace, T> operation) {
-    super(store, keyspace, bytes, values, operation);
+      Work<T> operation) {
+    super(store, nanos, bytes, values, operation);
     this.metered = defersSync ? store.meters.beginUnsynced() : null;
     this.defersSync = defersSync;
     this.room = returnsValues ? store.accepted.writeResults().newRoom() : null;
@@ -46,7 +45,7 @@ final class AsyncWrite<T> extends AsyncCall<T> implements SyncGroup.Answer<Async
   @Override
   void run() {
     if (defersSync) {
-      SyncGroup.submit(store, group -> execute(view -> view.in(group, metered)), this);
+      SyncGroup.submit(store, group -> execute(store.local.in(group, metered)), this);
     } else {
       runBlocking(this::succeeded);
     }

@@ -13,17 +13,24 @@ final class Deadline {
   private final long startNanos;
   private final long atNanos;
 
-  Deadline(Clock clock, Duration timeout) {
+  private Deadline(Clock clock, long startNanos, long atNanos) {
     this.clock = clock;
-    this.startNanos = clock.nanos();
-    this.atNanos = startNanos + Arguments.nanos(timeout);
+    this.startNanos = startNanos;
+    this.atNanos = atNanos;
   }
 
   /** Creates a deadline at an absolute time of {@code clock}. */
   Deadline(Clock clock, long atNanos) {
-    this.clock = clock;
-    this.startNanos = clock.nanos();
-    this.atNanos = atNanos;
+    this(clock, clock.nanos(), atNanos);
+  }
+
+  static Deadline after(Clock clock, Duration timeout) {
+    return after(clock, Arguments.nanos(timeout));
+  }
+
+  static Deadline after(Clock clock, long nanos) {
+    long now = clock.nanos();
+    return new Deadline(clock, now, now + Math.max(0, nanos));
   }
 
   /** Returns the remaining time, or 0 or less if the deadline has passed. */

@@ -8,31 +8,20 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.OpenReadView;
 import dev.quoin.kv.OpenTransaction;
-import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Route;
-import dev.quoin.kv.Scan;
 import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
-import dev.quoin.kv.core.snapshot.HeldSnapshots;
-import dev.quoin.kv.internal.call.KeyspaceChanges;
-import dev.quoin.kv.internal.call.SnapshotView;
-import dev.quoin.kv.internal.lease.Leases;
-import dev.quoin.kv.internal.transaction.TransactionRunner;
-import dev.quoin.kv.internal.wire.OwnKeyspaces;
+import dev.quoin.kv.internal.kv.StoreKv;
 import dev.quoin.kv.internal.wiring.EngineEvents;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.Internal;
-import dev.quoin.kv.spi.message.Arguments;
-import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -67,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedKv implements Kv {
   private final EmbeddedStore store;
-  private final TransactionRunner transactions;
+  private final StoreKv api;
 
   /** The directory that was passed to {@code open}, or null if an engine was. */
   final @Nullable Path directory;
@@ -75,9 +64,7 @@ public final class EmbeddedKv implements Kv {
   private EmbeddedKv(EmbeddedStore store, @Nullable Path directory) {
     this.directory = directory;
     this.store = store;
-    this.transactions =
-        new TransactionRunner(
-            new EmbeddedTransactions(store), store.options.platform(), store.options.timeout());
+    this.api = new StoreKv(this, store.local, store.options.timeout());
   }
 
   /** Opens or creates a store in a directory; see {@link #open(Path, EmbeddedOptions)}. */
@@ -157,92 +144,17 @@ public final class EmbeddedKv implements Kv {
 
   @Override
   public Keyspace keyspace(String name) {
-    Arguments.checkKeyspace(name);
-    store.checkOpen();
-    return new EmbeddedKeyspace(store, name, store.options.timeout());
-  }
-
-  @Override
-  public <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
-    store.checkOpen();
-    return transactions.run(work);
-  }
-
-  @Override
-  public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
-      Function<Transaction, T> work) {
-    Duration timeout = store.options.timeout();
-    return store.accepted.transactAsync(
-        timeout, Arguments.nanos(timeout), left -> transactions.run(work, left));
-  }
-
-  @Override
-  public TransactionResult transact(TransactionRequest request) {
-    store.checkOpen();
-    return transactions.run(request);
-  }
-
-  @Override
-  public <T extends @Nullable Object> T read(
-      Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    Objects.requireNonNull(work, "work");
-    return SnapshotView.<T>run(
-        this, keyspaces, lifetime, view -> HeldSnapshots.<T>inRead(() -> work.apply(view)));
-  }
-
-  @Override
-  public OpenReadView openView(Set<String> keyspaces, Duration lifetime) {
-    SnapshotView.Requests requests = new EmbeddedSnapshots(store);
-    return SnapshotView.open(this, requests, store.options.timeout(), keyspaces, lifetime);
-  }
-
-  @Override
-  public OpenTransaction begin() {
-    store.checkOpen();
-    return transactions.begin();
-  }
-
-  @Override
-  public Lease lease(Duration time) {
-    store.checkOpen();
-    if (store.engine.isReadOnly()) {
-      throw KvException.notApplied(
-          ErrorCode.UNSUPPORTED,
-          "cannot start a lease because the store is open read-only; reopen it for writing");
-    }
-    return Leases.begin(this, new EmbeddedTransactions(store), store.options.platform(), time);
+    return api.keyspace(name);
   }
 
   @Override
   public Set<String> keyspaces() {
-    store.checkOpen();
-    return store.directory.names();
-  }
-
-  @Override
-  public Capacity capacity(String keyspace) {
-    store.checkOpen();
-    return store.evictions.capacity(keyspace);
-  }
-
-  @Override
-  public void setCapacity(String keyspace, Capacity capacity) {
-    store.checkOpen();
-    store.evictions.setCapacity(keyspace, capacity);
-  }
-
-  @Override
-  public SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
-    store.checkOpen();
-    return store.directory.raiseLimits(new Request.RaiseLimits(keyspace, keyBytes, valueBytes));
+    return api.keyspaces();
   }
 
   @Override
   public void createKeyspace(String name, Route route) {
-    Arguments.checkKeyspace(name);
-    RouteRule rule = RouteRule.of(route);
-    store.checkOpen();
-    KeyspaceChanges.checkRule(name, store.directory.findOrCreate(name, rule).route().rule(), rule);
+    api.createKeyspace(name, route);
   }
 
   /**
@@ -253,17 +165,59 @@ public final class EmbeddedKv implements Kv {
    */
   @Override
   public void dropKeyspace(String name) {
-    Arguments.checkKeyspace(name);
-    store.checkOpen();
-    if (OwnKeyspaces.contains(name)) {
-      Scan rest = Scan.all().keysOnly();
-      while (rest != null) {
-        Page page = keyspace(name).scan(rest);
-        page.entries().forEach(entry -> OwnKeyspaces.checkDroppable(name, entry));
-        rest = page.next();
-      }
-    }
-    var _ = store.directory.drop(name, 0);
+    api.dropKeyspace(name);
+  }
+
+  @Override
+  public SizeLimits raiseLimits(String keyspace, int keyBytes, int valueBytes) {
+    return api.raiseLimits(keyspace, keyBytes, valueBytes);
+  }
+
+  @Override
+  public Capacity capacity(String keyspace) {
+    return api.capacity(keyspace);
+  }
+
+  @Override
+  public void setCapacity(String keyspace, Capacity capacity) {
+    api.setCapacity(keyspace, capacity);
+  }
+
+  @Override
+  public <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
+    return api.transact(work);
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
+      Function<Transaction, T> work) {
+    return api.transactAsync(work);
+  }
+
+  @Override
+  public TransactionResult transact(TransactionRequest request) {
+    return api.transact(request);
+  }
+
+  @Override
+  public OpenTransaction begin() {
+    return api.begin();
+  }
+
+  @Override
+  public <T extends @Nullable Object> T read(
+      Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
+    return api.read(keyspaces, lifetime, work);
+  }
+
+  @Override
+  public OpenReadView openView(Set<String> keyspaces, Duration lifetime) {
+    return api.openView(keyspaces, lifetime);
+  }
+
+  @Override
+  public Lease lease(Duration time) {
+    return api.lease(time);
   }
 
   /**

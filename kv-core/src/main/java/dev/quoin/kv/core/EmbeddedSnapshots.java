@@ -9,7 +9,8 @@ import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.snapshot.HeldSnapshot;
-import dev.quoin.kv.internal.call.SnapshotView;
+import dev.quoin.kv.core.snapshot.HeldSnapshots;
+import dev.quoin.kv.internal.store.SnapshotRequests;
 import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -22,9 +23,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Executes the requests for snapshots on an embedded store. Thread-safe. */
-record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
+record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotRequests {
   @Override
   public Response execute(Request request, Duration timeout) {
     long nanos = Arguments.nanos(timeout);
@@ -32,6 +35,11 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
     return request instanceof Request.OpenSnapshot
         ? store.snapshots.openInTurn(nanos, () -> execute(context, request))
         : execute(context, request);
+  }
+
+  @Override
+  public <T extends @Nullable Object> T inRead(Supplier<T> function) {
+    return HeldSnapshots.<T>inRead(function);
   }
 
   /** Executes a client's request, which fails at once if there is no room for its snapshot. */

@@ -40,6 +40,9 @@ final class EmbeddedStore {
   final StripedLocks locks;
   final PendingSyncs syncs;
   final SyncGroup cleanup = SyncGroup.forCleanup(this);
+  final KeyspaceReads reads = new KeyspaceReads(this);
+  final KeyspaceWrites writes = new KeyspaceWrites(this);
+  final LocalStore local = new LocalStore(this);
 
   /** Runs the writes that must wait for room in the feed, but not on their caller's thread. */
   final Executor delayedWrites;

@@ -2,7 +2,6 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
@@ -13,25 +12,16 @@ import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.session.Receipt;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
-import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
-import dev.quoin.kv.spi.runtime.Scheduler;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +30,9 @@ import org.jspecify.annotations.Nullable;
  * if it checks a range, and commits as one engine write. Only a part that may store an entry
  * creates its keyspace.
  */
-final class EmbeddedTransactions implements TransactionalStore {
+final class EmbeddedTransactions {
   private final EmbeddedStore store;
   private final @Nullable SyncGroup group;
-
-  EmbeddedTransactions(EmbeddedStore store) {
-    this(store, null);
-  }
 
   /** Creates transactions that commit in a group, or each by itself if that is null. */
   EmbeddedTransactions(EmbeddedStore store, @Nullable SyncGroup group) {
@@ -145,59 +131,5 @@ final class EmbeddedTransactions implements TransactionalStore {
       }
       deadline.check(Outcome.NOT_APPLIED);
     }
-  }
-
-  @Override
-  public Keyspace keyspace(String name) {
-    Arguments.checkKeyspace(name);
-    return new EmbeddedKeyspace(store, name, store.options.timeout());
-  }
-
-  @Override
-  public Response.Transacted commit(Request.Transact request, long nanos) {
-    Deadline deadline = new Deadline(store.clock, store.clock.nanos() + Math.max(0, nanos));
-    long began = store.meters.begin();
-    try {
-      return store.meters.end(
-          RequestType.TRANSACT,
-          began,
-          (Response.Transacted) execute(request, null, deadline).toResponse(request));
-    } catch (KvException e) {
-      throw store.meters.fail(RequestType.TRANSACT, began, e);
-    }
-  }
-
-  /** A renewal is cleanup, because a power loss also ends the process that holds the lease. */
-  @Override
-  public CompletableFuture<Response.Transacted> commitAsync(
-      Request.Transact request, long nanos, Scheduler scheduler) {
-    EmbeddedTransactions target =
-        isRenewal(request) ? new EmbeddedTransactions(store, store.cleanup) : this;
-    return CompletableFuture.supplyAsync(() -> target.commit(request, nanos), scheduler::execute);
-  }
-
-  private static boolean isRenewal(Request.Transact request) {
-    return request.parts().stream()
-        .allMatch(part ->
-            part instanceof Request.Update update
-                && update.edit() instanceof Edit.Lease lease
-                && lease.action() == Edit.Lease.Action.RENEW);
-  }
-
-  @Override
-  public IntSupplier askKeyspaceNumber(String name, long nanos) {
-    store.checkOpen();
-    KeyspaceTable table = store.directory.find(name);
-    return () -> table == null ? 0 : table.route().number();
-  }
-
-  @Override
-  public void awaitDurable(String keyspace, Bytes key, long nanos) {
-    new KeyspaceWrites(store, keyspace).awaitEarlier(List.of(key), group, nanos);
-  }
-
-  @Override
-  public void pause(Duration time) {
-    LockSupport.parkNanos(time.toNanos());
   }
 }

@@ -6,8 +6,8 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.internal.store.WatchRequests;
 import dev.quoin.kv.internal.watch.WatchToken;
-import dev.quoin.kv.internal.watch.WatchableStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -22,7 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 
 /** Serves watches from an embedded store's {@link WriteFeed}. */
-record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
+record EmbeddedWatches(EmbeddedStore store) implements WatchRequests {
   /** The size of changes at which a response is full. */
   private static final int RESPONSE_BYTES = 1 << 20;
 
@@ -58,7 +58,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
                 : request.waitMillis(),
             request.withExpiries());
     CompletableFuture<Response.Changes.Part> part =
-        store.feed.read(query, new Deadline(store.clock, store.options.timeout()));
+        store.feed.read(query, Deadline.after(store.clock, store.options.timeout()));
     CompletableFuture<Response.Changes> response =
         table == null && from != Query.ReadChanges.NOW
             ? part.thenCompose(found -> awaitKeyspace(request, found))

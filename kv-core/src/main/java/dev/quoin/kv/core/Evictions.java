@@ -203,7 +203,7 @@ final class Evictions {
       keyspace.evictionLock.lock();
       try {
         if (isCurrent(keyspace, evictor) && evictor.isDue()) {
-          step(keyspace, evictor, new Deadline(store.clock, LOCK_TIMEOUT));
+          step(keyspace, evictor, Deadline.after(store.clock, LOCK_TIMEOUT));
         }
         schedule(evictor);
       } catch (KvException e) {
@@ -293,7 +293,7 @@ final class Evictions {
         passes < 2 && (evictor.isUrgent() || (evictor.mayExceed() && evictor.isSmall()));
         passes++) {
       do {
-        step(keyspace, evictor, new Deadline(store.clock, LOCK_TIMEOUT));
+        step(keyspace, evictor, Deadline.after(store.clock, LOCK_TIMEOUT));
       } while (evictor.isInPass());
     }
   }

@@ -139,7 +139,7 @@ final class Expiries {
     if (to == 0) {
       return;
     }
-    Deadline deadline = new Deadline(store.clock, LOCK_TIMEOUT);
+    Deadline deadline = Deadline.after(store.clock, LOCK_TIMEOUT);
     // The locks outlast the commit, or the jump would end a lease that is renewed in between.
     locks.lock(locks.all(), deadline);
     try {
@@ -188,7 +188,7 @@ final class Expiries {
       if (backlog.get() > 0) {
         sweepWhile(
             () -> backlog.get() > 0 || sweeper.hasMoreDue(),
-            new Deadline(store.clock, OPEN_OR_CLOSE_TIMEOUT));
+            Deadline.after(store.clock, OPEN_OR_CLOSE_TIMEOUT));
       }
     } catch (RuntimeException | Error e) {
       logFailure(e);
@@ -204,7 +204,7 @@ final class Expiries {
         if (isFirst) {
           sweeper.beginFullPass();
         }
-        step(new Deadline(store.clock, LOCK_TIMEOUT));
+        step(Deadline.after(store.clock, LOCK_TIMEOUT));
         hasMore = sweeper.hasMoreDue() || sweeper.isInFullPass();
       } finally {
         sweepLock.unlock();
@@ -248,7 +248,7 @@ final class Expiries {
       if (isTick) {
         sweeper.tick();
       }
-      step(new Deadline(store.clock, LOCK_TIMEOUT));
+      step(Deadline.after(store.clock, LOCK_TIMEOUT));
     } finally {
       sweepLock.unlock();
     }

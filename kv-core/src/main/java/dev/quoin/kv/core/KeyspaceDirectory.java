@@ -153,6 +153,15 @@ final class KeyspaceDirectory {
     return byName.get(name);
   }
 
+  /** Like {@link #find(String)}, but throws INVALID_ARGUMENT if no keyspace can have the name. */
+  @Nullable KeyspaceTable findChecked(String name) {
+    KeyspaceTable found = byName.get(name);
+    if (found == null) {
+      Arguments.checkKeyspace(name);
+    }
+    return found;
+  }
+
   /** Returns a route with the number {@link #ABSENT}, and the limits of a new keyspace. */
   KeyspaceRoute absent(String name) {
     return new KeyspaceRoute(
@@ -179,10 +188,6 @@ final class KeyspaceDirectory {
 
   /** Returns a keyspace, creating it durably if necessary. A failure is NOT_APPLIED. */
   KeyspaceTable findOrCreate(String name) {
-    return findOrCreate(name, route);
-  }
-
-  KeyspaceTable findOrCreate(String name, RouteRule rule) {
     KeyspaceTable found = byName.get(name);
     if (found != null) {
       return found;
@@ -190,7 +195,7 @@ final class KeyspaceDirectory {
     lock.lock();
     try {
       found = byName.get(name);
-      return found == null ? createLocked(name, rule, newLimits.valueBytes()) : found;
+      return found == null ? createLocked(name, route, newLimits.valueBytes()) : found;
     } finally {
       lock.unlock();
     }

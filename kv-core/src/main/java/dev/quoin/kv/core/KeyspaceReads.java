@@ -29,8 +29,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read operations on one keyspace of an embedded store. A read takes no lock, unless it meets
- * an expiry that a write in flight may precede; see {@link ExpiryOrder}.
+ * The read operations of an embedded store. A read takes no lock, unless it meets an expiry that a
+ * write in flight may precede; see {@link ExpiryOrder}.
  */
 final class KeyspaceReads {
   /** The limit of a {@link #getAll} whose result stays in this process. */
@@ -55,45 +55,37 @@ final class KeyspaceReads {
   }
 
   private final EmbeddedStore store;
-  private final String name;
-  private volatile @Nullable KeyspaceTable table;
 
-  KeyspaceReads(EmbeddedStore store, String name) {
+  KeyspaceReads(EmbeddedStore store) {
     this.store = store;
-    this.name = name;
   }
 
-  private @Nullable KeyspaceTable find() {
+  private @Nullable KeyspaceTable find(String name) {
     store.checkOpen();
-    KeyspaceTable found = table;
-    if (found == null || found.isDropped()) {
-      found = store.directory.find(name);
-      table = found;
-    }
-    return found;
+    return store.directory.findChecked(name);
   }
 
   /** Returns an entry, waiting up to {@code nanos} for writes that precede its expiry. */
-  @Nullable Entry get(Bytes key, long nanos) {
-    KeyspaceReader reader = reader(key);
+  @Nullable Entry get(String name, Bytes key, long nanos) {
+    KeyspaceReader reader = reader(name, key);
     Bytes stored = reader == null ? null : VerifiedLookup.get(store.engine, reader.table(), key);
     if (stored == null) {
       return null;
     }
     Entry entry = ValueHeader.read(name, key, stored);
     // The expiry of a leased entry is negative, so the second lookup resolves its lease.
-    return hasPassed(ValueHeader.expiresAtMillis(stored)) ? found(key, nanos).entry() : entry;
+    return hasPassed(ValueHeader.expiresAtMillis(stored)) ? found(name, key, nanos).entry() : entry;
   }
 
   /** Like {@link #get}, but returns a response, which includes the expiry. */
-  Response.Found found(Bytes key, long nanos) {
-    KeyspaceReader reader = reader(key);
+  Response.Found found(String name, Bytes key, long nanos) {
+    KeyspaceReader reader = reader(name, key);
     if (reader == null) {
       return Response.Found.NOTHING;
     }
     Response.Found found = reader.found(key, KeyspaceReader.NOTHING_EXPIRES);
     return hasExpired(found)
-        ? confirmExpiry(reader, key, found, new Deadline(store.clock, store.clock.nanos() + nanos))
+        ? confirmExpiry(reader, key, found, Deadline.after(store.clock, nanos))
         : found;
   }
 
@@ -124,8 +116,8 @@ final class KeyspaceReads {
   }
 
   /** Validates a key and returns the keyspace's reader, or null if the keyspace does not exist. */
-  private @Nullable KeyspaceReader reader(Bytes key) {
-    KeyspaceTable keyspace = find();
+  private @Nullable KeyspaceReader reader(String name, Bytes key) {
+    KeyspaceTable keyspace = find(name);
     if (keyspace == null) {
       Arguments.checkKey(name, key, store.options.keyLimitBytes());
       return null;
@@ -134,8 +126,8 @@ final class KeyspaceReads {
     return keyspace.reader();
   }
 
-  List<Entry> getAll(Collection<Bytes> keys, Deadline deadline) {
-    KeyspaceTable keyspace = find();
+  List<Entry> getAll(String name, Collection<Bytes> keys, Deadline deadline) {
+    KeyspaceTable keyspace = find(name);
     for (Bytes key : keys) {
       if (keyspace == null) {
         Arguments.checkKey(name, key, store.options.keyLimitBytes());
@@ -153,8 +145,8 @@ final class KeyspaceReads {
             reader.getAll(keys, MAX_RESULT_BYTES, ReadMeter.NONE, now, deadlineCheck(deadline)));
   }
 
-  Page scan(Scan scan, ScannedExpiries expiries, Deadline deadline) {
-    KeyspaceTable keyspace = find();
+  Page scan(String name, Scan scan, ScannedExpiries expiries, Deadline deadline) {
+    KeyspaceTable keyspace = find(name);
     return keyspace == null
         ? new Page(List.of(), null)
         : readMany(
@@ -163,8 +155,8 @@ final class KeyspaceReads {
             (reader, now) -> reader.page(scan, expiries, now, deadlineCheck(deadline)));
   }
 
-  long count(KeyRange range, Deadline deadline) {
-    KeyspaceTable keyspace = find();
+  long count(String name, KeyRange range, Deadline deadline) {
+    KeyspaceTable keyspace = find(name);
     return keyspace == null
         ? 0
         : readMany(
@@ -173,7 +165,7 @@ final class KeyspaceReads {
 
   /** Executes a read request. For a scan, returns the first page. */
   Response execute(Request request, Deadline deadline) {
-    KeyspaceTable keyspace = find();
+    KeyspaceTable keyspace = find(String.valueOf(request.keyspace()));
     if (keyspace == null) {
       return EmptyKeyspace.respond(request, store.options.keyLimitBytes());
     }
@@ -199,7 +191,8 @@ final class KeyspaceReads {
     while (true) {
       LastEnd omitted = new LastEnd();
       T result = read.at(keyspace.reader().reporting(omitted), store.expiries.now());
-      if (omitted.millis == 0 || get(key, deadline.remainingNanos()) == null) {
+      if (omitted.millis == 0
+          || get(keyspace.route().name(), key, deadline.remainingNanos()) == null) {
         return result;
       }
       deadline.check(Outcome.NOT_APPLIED);
@@ -276,7 +269,8 @@ final class KeyspaceReads {
   /** An engine's snapshot is not required to retain a dropped table. */
   private void checkNotDropped(KeyspaceTable keyspace) {
     if (keyspace.isDropped()) {
-      throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
+      throw KvException.notApplied(
+          ErrorCode.NOT_FOUND, "keyspace " + keyspace.route().name() + " was dropped");
     }
   }
 

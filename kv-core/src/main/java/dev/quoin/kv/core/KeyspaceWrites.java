@@ -21,7 +21,7 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the writes to one keyspace of an embedded store, and runs each as a {@link Commit}, in
+ * Validates the writes to the keyspaces of an embedded store, and runs each as a {@link Commit}, in
  * a {@link SyncGroup} if it is given one.
  */
 final class KeyspaceWrites {
@@ -32,39 +32,27 @@ final class KeyspaceWrites {
   static final int REMOVED_PER_STEP = 4096;
 
   private final EmbeddedStore store;
-  private final String name;
-  private volatile @Nullable KeyspaceTable table;
 
-  KeyspaceWrites(EmbeddedStore store, String name) {
+  KeyspaceWrites(EmbeddedStore store) {
     this.store = store;
-    this.name = name;
   }
 
-  String name() {
-    return name;
+  private KeyspaceTable findOrCreate(String name) {
+    KeyspaceTable found = find(name);
+    return found != null ? found : store.directory.findOrCreate(name);
   }
 
-  private KeyspaceTable findOrCreate() {
+  private @Nullable KeyspaceTable find(String name) {
     store.checkOpen();
-    KeyspaceTable found = table;
-    if (found == null || found.isDropped()) {
-      found = store.directory.findOrCreate(name);
-      table = found;
-    }
-    return found;
-  }
-
-  private @Nullable KeyspaceTable find() {
-    store.checkOpen();
-    return store.directory.find(name);
+    return store.directory.findChecked(name);
   }
 
   /** Writes a value unconditionally, waiting up to {@code nanos} for the key's lock. */
-  Version put(Bytes key, Bytes value, @Nullable SyncGroup group, long nanos) {
-    KeyspaceTable keyspace = findOrCreate();
+  Version put(String name, Bytes key, Bytes value, @Nullable SyncGroup group, long nanos) {
+    KeyspaceTable keyspace = findOrCreate(name);
     KeyspaceLimits.checkEntry(keyspace.route(), key, value);
     if (keyspace.evictor() != null) {
-      store.evictions.keepUp(keyspace, new Deadline(store.clock, store.clock.nanos() + nanos));
+      store.evictions.keepUp(keyspace, Deadline.after(store.clock, nanos));
       Evictions.checkEvictable(keyspace);
     }
     return Commit.put(store, keyspace, key, value, group, nanos);
@@ -77,11 +65,13 @@ final class KeyspaceWrites {
    */
   Result execute(
       Request write, @Nullable Receipt receipt, @Nullable SyncGroup group, Deadline deadline) {
+    String name = String.valueOf(write.keyspace());
     if (receipt == null && RequestType.isPlainPut(write)) {
       Request.Put put = (Request.Put) write;
-      return new Result.Written(put(put.key(), put.value(), group, deadline.remainingNanos()));
+      return new Result.Written(
+          put(name, put.key(), put.value(), group, deadline.remainingNanos()));
     }
-    KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate() : find();
+    KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate(name) : find(name);
     if (keyspace == null) {
       Result result = EmptyKeyspace.write(write, store.options.keyLimitBytes());
       return Commit.run(
@@ -110,7 +100,7 @@ final class KeyspaceWrites {
   }
 
   /** Waits, as a write that changes nothing would, for the earlier writes to some keys. */
-  void awaitEarlier(Collection<Bytes> keys, @Nullable SyncGroup group, long nanos) {
+  void awaitEarlier(String name, Collection<Bytes> keys, @Nullable SyncGroup group, long nanos) {
     KeyspaceTable keyspace =
         store.durability == Durability.SYNC ? store.directory.find(name) : null;
     if (keyspace == null) {
@@ -125,7 +115,7 @@ final class KeyspaceWrites {
       }
     }
     if (stripes != null) {
-      Deadline deadline = new Deadline(store.clock, store.clock.nanos() + nanos);
+      Deadline deadline = Deadline.after(store.clock, nanos);
       Commit.awaitEarlier(store, stripes, group, deadline);
     }
   }
@@ -144,8 +134,8 @@ final class KeyspaceWrites {
   }
 
   /** Deletes all entries of a range, in steps, and returns their number. */
-  long deleteRange(KeyRange range, @Nullable SyncGroup group, Deadline deadline) {
-    KeyspaceTable keyspace = find();
+  long deleteRange(String name, KeyRange range, @Nullable SyncGroup group, Deadline deadline) {
+    KeyspaceTable keyspace = find(name);
     if (keyspace == null) {
       return 0;
     }

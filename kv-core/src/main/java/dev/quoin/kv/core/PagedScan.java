@@ -13,14 +13,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PagedScan {
   private final KeyspaceReads reads;
+  private final String keyspace;
   private final Deadline deadline;
   private final ScannedExpiries expiries;
   private @Nullable Scan rest;
   private int pages;
 
   PagedScan(
-      KeyspaceReads reads, Deadline deadline, Scan scan, int pages, ScannedExpiries expiries) {
+      KeyspaceReads reads,
+      String keyspace,
+      Deadline deadline,
+      Scan scan,
+      int pages,
+      ScannedExpiries expiries) {
     this.reads = reads;
+    this.keyspace = keyspace;
     this.deadline = deadline;
     this.expiries = expiries;
     this.rest = scan;
@@ -42,7 +49,7 @@ public final class PagedScan {
     if (scan == null || pages <= 0) {
       throw new NoSuchElementException("the scan has no more pages");
     }
-    Page page = reads.scan(scan, expiries, deadline);
+    Page page = reads.scan(keyspace, scan, expiries, deadline);
     rest = page.next();
     pages--;
     return new Response.Page(page.entries(), rest != null);

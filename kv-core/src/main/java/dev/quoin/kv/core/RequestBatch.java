@@ -123,9 +123,7 @@ final class RequestBatch {
     }
     // The first write to a new keyspace runs alone, because it may create the keyspace.
     KeyspaceTable keyspace = store.directory.find(String.valueOf(requests.get(first).keyspace()));
-    return keyspace == null
-        ? null
-        : new WriteGroup(store, sessions, keyspace, service.writes(keyspace.route().name()), syncs);
+    return keyspace == null ? null : new WriteGroup(store, sessions, keyspace, syncs);
   }
 
   /** Executes as many of the unanswered requests as the group accepts, which may be none. */

@@ -139,7 +139,7 @@ public final class StoreExport implements Export, AutoCloseable {
 
   private <T> T withAllLocks(Supplier<T> work) {
     store.checkOpen();
-    store.locks.lock(store.locks.all(), new Deadline(store.clock, store.options.timeout()));
+    store.locks.lock(store.locks.all(), Deadline.after(store.clock, store.options.timeout()));
     try {
       // A backup must hold nothing that a power loss can take, and the history must be complete.
       store.syncs.await(store.syncs.last(), false);

@@ -4,12 +4,16 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.operation.EvictionLog;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.internal.wire.ValueWithExpiry;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The properties and reads of an embedded store's keyspaces that its public API does not expose.
@@ -41,6 +45,8 @@ public final class StoreKeyspaces {
    * Reads a page of an embedded store's keyspace. Each value is an encoded {@link ValueWithExpiry}.
    */
   public static Page scanWithExpiries(Keyspace embedded, Scan scan) {
-    return ((EmbeddedKeyspace) embedded).scanWithExpiries(scan);
+    Request request = new Request.Scan(embedded.name(), scan, 1, true);
+    return Objects.requireNonNull(Store.of(embedded))
+        .call(request, Arguments.nanos(embedded.timeout()), Decoders.PAGE);
   }
 }

@@ -70,11 +70,10 @@ final class StoreMeters {
   }
 
   /** Records a write that has returned a result, which may be a failed condition. */
-  Result written(RequestType verb, long began, Result result) {
+  void written(RequestType verb, long began, Result result) {
     if (began != UNTIMED) {
       record(verb, failureOf(result), began);
     }
-    return result;
   }
 
   private static @Nullable ErrorCode failureOf(Result result) {

@@ -4,7 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.api.internal.DurableReads.Ends;
+import dev.quoin.kv.api.internal.DurableCalls.Ends;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ScannedExpiries;
@@ -26,7 +26,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +42,6 @@ public final class StoreService implements AutoCloseable {
 
   final EmbeddedStore store;
   final SessionTable sessions;
-
-  private final ConcurrentHashMap<String, KeyspaceAccess> accessByName = new ConcurrentHashMap<>();
-
-  /** The operations on one keyspace. */
-  private record KeyspaceAccess(KeyspaceReads reads, KeyspaceWrites writes) {}
 
   private StoreService(EmbeddedStore store, SessionTable sessions) {
     this.store = store;
@@ -102,20 +96,21 @@ public final class StoreService implements AutoCloseable {
     return switch (request) {
       case Request.Ping _ -> Response.Done.INSTANCE;
       case Request.Describe _ -> new Response.Described(facts());
-      case Request.ListKeyspaces _ -> new Response.Names(List.copyOf(store.directory.names()));
       case Request.OpenSession open -> openSession(open, "");
       case Request.CreateKeyspace create -> create(create);
       case Request.DropKeyspace drop -> drop(drop);
-      case Request.GetKeyspace get -> definition(get);
-      case Request.GetCapacity get -> new Response.Bounded(store.evictions.capacity(get.name()));
-      case Request.SetCapacity set -> setCapacity(set);
-      case Request.RaiseLimits raise -> new Response.Limited(store.directory.raiseLimits(raise));
+      case Request.ListKeyspaces _,
+          Request.GetKeyspace _,
+          Request.GetCapacity _,
+          Request.SetCapacity _,
+          Request.RaiseLimits _ ->
+          store.local.manage(request);
       case Request.Get get ->
-          reads(request).found(get.key(), context.remainingNanos(store.clock.nanos()));
+          store.reads.found(get.keyspace(), get.key(), context.remainingNanos(store.clock.nanos()));
       case Request.Revalidate revalidate ->
           new EmbeddedWatches(store).revalidate(revalidate, deadline(context));
       case Request.GetAll _, Request.GetExpiry _, Request.Load _, Request.Scan _, Request.Count _ ->
-          reads(request).execute(request, deadline(context));
+          store.reads.execute(request, deadline(context));
       case Request.Put _,
           Request.Update _,
           Request.Delete _,
@@ -153,12 +148,6 @@ public final class StoreService implements AutoCloseable {
     return Response.Done.INSTANCE;
   }
 
-  private Response definition(Request.GetKeyspace get) {
-    Arguments.checkKeyspace(get.name());
-    KeyspaceTable found = store.directory.find(get.name());
-    return Response.Defined.of(found == null ? null : found.route());
-  }
-
   private Response create(Request.CreateKeyspace create) {
     Arguments.checkKeyspace(create.name());
     if (!create.pool().isEmpty()) {
@@ -182,12 +171,6 @@ public final class StoreService implements AutoCloseable {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND, "keyspace " + drop.name() + " does not exist");
     }
-    accessByName.remove(drop.name());
-    return Response.Done.INSTANCE;
-  }
-
-  private Response setCapacity(Request.SetCapacity set) {
-    store.evictions.setCapacity(set.name(), set.capacity());
     return Response.Done.INSTANCE;
   }
 
@@ -207,16 +190,14 @@ public final class StoreService implements AutoCloseable {
     if (scan.pageBytes() > MAX_PAGE_BYTES) {
       scan = scan.pageBytes(MAX_PAGE_BYTES);
     }
+    var _ = store.directory.findChecked(request.keyspace());
     return new PagedScan(
-        access(request.keyspace()).reads(),
+        store.reads,
+        request.keyspace(),
         deadline(context),
         scan,
         request.pages(),
         ScannedExpiries.of(request));
-  }
-
-  private KeyspaceReads reads(Request request) {
-    return access(String.valueOf(request.keyspace())).reads();
   }
 
   /** Returns the store's engine, durability, and numbers of keyspaces and sessions, by name. */
@@ -247,13 +228,9 @@ public final class StoreService implements AutoCloseable {
       RequestContext context, Request write, @Nullable Receipt receipt, @Nullable SyncGroup group) {
     Deadline deadline = deadline(context);
     if (!(write instanceof Request.Transact transaction)) {
-      return writes(String.valueOf(write.keyspace())).execute(write, receipt, group, deadline);
+      return store.writes.execute(write, receipt, group, deadline);
     }
     return new EmbeddedTransactions(store, group).execute(transaction, receipt, deadline);
-  }
-
-  KeyspaceWrites writes(String keyspace) {
-    return access(keyspace).writes();
   }
 
   private Response many(RequestContext context, Request.Many many) {
@@ -353,11 +330,11 @@ public final class StoreService implements AutoCloseable {
         store,
         group -> {
           Response response = execute(context, read);
-          writes(String.valueOf(read.keyspace()))
-              .awaitEarlier(
-                  keysThatEnd(read, response, ends),
-                  group,
-                  context.remainingNanos(store.clock.nanos()));
+          store.writes.awaitEarlier(
+              String.valueOf(read.keyspace()),
+              keysThatEnd(read, response, ends),
+              group,
+              context.remainingNanos(store.clock.nanos()));
           return response;
         },
         new CallerAnswer(caller));
@@ -405,21 +382,6 @@ public final class StoreService implements AutoCloseable {
   private RequestBatch batch(List<RequestContext> contexts, List<Request> requests) {
     store.checkOpen();
     return new RequestBatch(this, contexts, requests);
-  }
-
-  /** Returns a keyspace's operations. Caches only existing keyspaces, to bound memory use. */
-  private KeyspaceAccess access(String keyspace) {
-    KeyspaceAccess found = accessByName.get(keyspace);
-    if (found == null) {
-      Arguments.checkKeyspace(keyspace);
-      found =
-          new KeyspaceAccess(
-              new KeyspaceReads(store, keyspace), new KeyspaceWrites(store, keyspace));
-      if (store.directory.find(keyspace) != null) {
-        accessByName.put(keyspace, found);
-      }
-    }
-    return found;
   }
 
   private Deadline deadline(RequestContext context) {

@@ -33,7 +33,6 @@ final class WriteGroup {
   private final EmbeddedStore store;
   private final SessionTable sessions;
   private final KeyspaceTable keyspace;
-  private final KeyspaceWrites writes;
   private final SyncGroup syncGroup;
   private final List<Member> members = new ArrayList<>();
   private final BitSet stripes = StripedLocks.none();
@@ -55,16 +54,11 @@ final class WriteGroup {
   private @Nullable KvException failure;
 
   WriteGroup(
-      EmbeddedStore store,
-      SessionTable sessions,
-      KeyspaceTable keyspace,
-      KeyspaceWrites writes,
-      SyncGroup syncGroup) {
+      EmbeddedStore store, SessionTable sessions, KeyspaceTable keyspace, SyncGroup syncGroup) {
     this.syncGroup = syncGroup;
     this.store = store;
     this.sessions = sessions;
     this.keyspace = keyspace;
-    this.writes = writes;
   }
 
   /**
@@ -76,7 +70,7 @@ final class WriteGroup {
   boolean add(RequestContext context, Request request, long nowNanos) {
     if (bytes >= MAX_BYTES
         || !RequestType.isKeyWrite(request)
-        || !writes.name().equals(request.keyspace())
+        || !keyspace.route().name().equals(request.keyspace())
         || context.remainingNanos(nowNanos) <= 0) {
       return false;
     }
@@ -171,6 +165,6 @@ final class WriteGroup {
     // The failure may concern only other members: an entry is damaged, or an index at its memory
     // limit rejects new keys.
     Member member = members.get(index);
-    return writes.execute(member.request, member.receipt, syncGroup, member.deadline);
+    return store.writes.execute(member.request, member.receipt, syncGroup, member.deadline);
   }
 }

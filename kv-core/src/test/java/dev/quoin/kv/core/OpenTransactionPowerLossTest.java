@@ -6,19 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.internal.call.UnsyncedKeyspace;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,20 +38,9 @@ class OpenTransactionPowerLossTest {
   private record Open(OpenTransaction tx, Bytes key, Optional<Bytes> seen) {}
 
   /** Like a client, it always reaches the node's current process. */
-  private final class CurrentStore implements TransactionalStore {
-    @Override
-    public Keyspace keyspace(String name) {
-      return kv.keyspace(name);
-    }
-
-    @Override
-    public Response.Transacted commit(Request.Transact request, long nanos) {
-      return new EmbeddedTransactions(kv.store()).commit(request, nanos);
-    }
-
-    @Override
-    public IntSupplier askKeyspaceNumber(String name, long nanos) {
-      return new EmbeddedTransactions(kv.store()).askKeyspaceNumber(name, nanos);
+  private final class CurrentStore extends ForwardingStore {
+    CurrentStore() {
+      super(() -> behind(kv));
     }
 
     @Override
@@ -92,7 +77,7 @@ class OpenTransactionPowerLossTest {
         disk = after;
         kv = open();
       } else if (kind < 6) {
-        UnsyncedKeyspace.of(kv.keyspace(NAME)).put(key, value);
+        StoreKeyspace.unsynced(kv.keyspace(NAME)).put(key, value);
       } else if (kind < 13 || open.isEmpty()) {
         OpenTransaction tx = client.begin();
         Optional<Entry> seen =

@@ -25,9 +25,7 @@ class OwnWritesTest {
     Bytes key = utf8("k");
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory))) {
       new TransactionRunner(
-              new EmbeddedTransactions(kv.store()),
-              Platform.system().withClock(ahead),
-              Duration.ofSeconds(10))
+              kv.store().local, Platform.system().withClock(ahead), Duration.ofSeconds(10))
           .run(tx -> {
             tx.put("a", key, utf8("5"), Expiry.at(end));
             tx.increment("a", key, 1);

@@ -13,20 +13,23 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.internal.call.UnsyncedKeyspace;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.EngineDecorator;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.internal.Stores;
+import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -202,7 +205,7 @@ class PendingSyncsTest {
   @Test
   void upkeepNeedsNoSyncUntilAnAnswerDependsOnIt() {
     try (Watch watch = keyspace.watch(KeyRange.all())) {
-      assertThat(UnsyncedKeyspace.of(keyspace).delete(OTHER)).isTrue();
+      assertThat(StoreKeyspace.unsynced(keyspace).delete(OTHER)).isTrue();
       assertThat(watch.next(Duration.ZERO)).isPresent();
       assertThat(syncs).hasValue(0);
 
@@ -422,19 +425,23 @@ class PendingSyncsTest {
 
   @Test
   void onlyANodeSyncsTheRenewalOfALease() {
+    ManualScheduler renewals = new ManualScheduler();
+    FakeClock clock = new FakeClock();
+    Duration time = Duration.ofHours(1);
+    Platform platform = Platform.system().withClock(clock).withScheduler(renewals);
+    Lease lease = Leases.begin(kv, store.kv.store().local, platform, time);
+    lease.put(NAME, OTHER, VALUE);
     keyspace.put(KEY, VALUE);
     store.execute(leaseEdit(Edit.Lease.Action.ATTACH));
     syncs.set(0);
-    Request.Transact renewal = leaseEdit(Edit.Lease.Action.RENEW);
 
-    Response.Transacted renewed =
-        new EmbeddedTransactions(store.kv.store())
-            .commitAsync(renewal, Duration.ofMinutes(1).toNanos(), Platform.system().scheduler())
-            .join();
+    clock.advance(time.dividedBy(3));
+    renewals.runAll();
+    renewals.runAll();
 
-    assertThat(((Response.Updated) renewed.responses().getFirst()).number()).isNotZero();
+    assertThat(lease.remaining()).as("renewed").isGreaterThan(Duration.ofMinutes(50));
     assertThat(syncs).hasValue(0);
-    store.execute(renewal);
+    store.execute(leaseEdit(Edit.Lease.Action.RENEW));
     assertThat(syncs).hasValue(1);
   }
 

@@ -92,7 +92,7 @@ class StripedLocksTest {
   @Test
   void writerOfOneKeyDoesNotWaitBehindAllCallersThatNeedEveryLock() throws Exception {
     ReentrantLock held = locks.lock(0, HOUR);
-    Deadline deadline = new Deadline(Platform.system().clock(), Duration.ofHours(1));
+    Deadline deadline = Deadline.after(Platform.system().clock(), Duration.ofHours(1));
     List<Thread> threads = new ArrayList<>();
     for (String name : List.of("all", "all", "all", "one")) {
       BitSet stripes = name.equals("all") ? locks.all() : BitSet.valueOf(new long[] {1});

@@ -6,19 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.tck.internal.Stores;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,34 +42,24 @@ class TransactionScansTest {
   private EmbeddedKv kv;
 
   /** Counts the requests, and the entries that the store reads for them. */
-  private final class CountingStore implements TransactionalStore {
-    private final TransactionalStore store = new EmbeddedTransactions(kv.store());
+  private final class CountingStore extends ForwardingStore {
     long work;
 
-    @Override
-    public Keyspace keyspace(String name) {
-      return (Keyspace)
-          Proxy.newProxyInstance(
-              Keyspace.class.getClassLoader(),
-              new Class<?>[] {Keyspace.class},
-              (proxy, method, arguments) -> {
-                Object result = method.invoke(store.keyspace(name), arguments);
-                work += 1 + (result instanceof Page page ? page.entries().size() : 0);
-                return result;
-              });
+    CountingStore() {
+      super(behind(kv));
     }
 
     @Override
-    public Response.Transacted commit(Request.Transact request, long nanos) {
-      for (Check check : request.checks()) {
-        work += 1 + (check instanceof Check.RangeUnchanged range ? range.count() : 0);
+    public Response execute(Request request, long nanos) {
+      Response response = super.execute(request, nanos);
+      if (request instanceof Request.Transact commit) {
+        for (Check check : commit.checks()) {
+          work += 1 + (check instanceof Check.RangeUnchanged range ? range.count() : 0);
+        }
+      } else {
+        work += 1 + (response instanceof Response.Page page ? page.entries().size() : 0);
       }
-      return store.commit(request, nanos);
-    }
-
-    @Override
-    public void pause(Duration time) {
-      store.pause(time);
+      return response;
     }
   }
 

@@ -15,11 +15,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
-import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.tck.internal.Stores;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -73,17 +71,9 @@ class TryDecrementTest {
     transactions = new TransactionRunner(new Remote(), platform, Duration.ofMinutes(1));
   }
 
-  private final class Remote implements TransactionalStore {
-    private final TransactionalStore store = new EmbeddedTransactions(kv.store());
-
-    @Override
-    public Keyspace keyspace(String name) {
-      return store.keyspace(name);
-    }
-
-    @Override
-    public Response.Transacted commit(Request.Transact request, long limit) {
-      return store.commit(request, limit);
+  private final class Remote extends ForwardingStore {
+    Remote() {
+      super(behind(kv));
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.api.internal.DurableReads.Ends;
+import dev.quoin.kv.api.internal.DurableCalls.Ends;
 import dev.quoin.kv.core.PagedScan;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.ResponseBudget;

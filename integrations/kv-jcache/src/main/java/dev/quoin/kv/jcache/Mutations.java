@@ -3,7 +3,7 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.api.internal.DurableReads.Ends;
+import dev.quoin.kv.api.internal.DurableCalls.Ends;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;

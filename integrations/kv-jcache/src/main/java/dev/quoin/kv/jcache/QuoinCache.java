@@ -3,7 +3,7 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.api.internal.DurableReads.Ends;
+import dev.quoin.kv.api.internal.DurableCalls.Ends;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.jcache.Mutations.Mode;
 import dev.quoin.kv.opener.SharedLease;

@@ -4,7 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.call.UnsyncedKeyspace;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.opener.Capacities;
 import dev.quoin.kv.opener.CapacityRestorer;
@@ -59,7 +59,7 @@ public final class QuoinCacheManager implements CacheManager {
     this.near = new NearCaches(settings);
     this.store = Stores.open(settings);
     Kv kv = store.kv();
-    this.lease = new SharedLease(() -> UnsyncedKeyspace.lease(kv, LEASE_TIME));
+    this.lease = new SharedLease(() -> Leases.unsynced(kv, LEASE_TIME));
     this.restorer = new CapacityRestorer(store.kv(), bounded.keyspace());
     if (settings.connectsAtStartup()) {
       prepareCapacities();

@@ -15,19 +15,20 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
-import dev.quoin.kv.api.internal.BulkWrites;
-import dev.quoin.kv.api.internal.DurableReads;
-import dev.quoin.kv.api.internal.DurableReads.Ends;
-import dev.quoin.kv.internal.call.Edits;
-import dev.quoin.kv.internal.call.PlatformKeyspace;
-import dev.quoin.kv.internal.call.UnsyncedKeyspace;
+import dev.quoin.kv.api.internal.DurableCalls;
+import dev.quoin.kv.api.internal.DurableCalls.Ends;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.internal.text.Escapes;
+import dev.quoin.kv.internal.transaction.EscapedWrites;
 import dev.quoin.kv.opener.ConflictWarning;
 import dev.quoin.kv.opener.Prefixes;
 import dev.quoin.kv.opener.serialization.ObjectKeys;
 import dev.quoin.kv.opener.serialization.SerializationCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -162,10 +163,10 @@ final class StoredEntries<K, V> {
       Class<K> keyType,
       Class<V> valueType) {
     this.keyspace = keyspace;
-    this.unsynced = UnsyncedKeyspace.of(keyspace);
+    this.unsynced = StoreKeyspace.unsynced(keyspace);
     this.near = near;
-    this.clock =
-        (keyspace instanceof PlatformKeyspace own ? own.platform() : Platform.system()).clock();
+    Store store = Store.of(keyspace);
+    this.clock = (store == null ? Platform.system() : store.platform()).clock();
     this.refreshes = new RecentRefreshes(clock);
     this.name = Escapes.of(name);
     this.codec = codec;
@@ -244,14 +245,14 @@ final class StoredEntries<K, V> {
     return found(id, List.of(), call(() -> keyspace.get(id)).orElse(null));
   }
 
-  /** Like {@link #read}; see {@link DurableReads#getToWrite}. */
+  /** Like {@link #read}; see {@link DurableCalls#getToWrite}. */
   Found<V> readToWrite(Keyspace target, List<Bytes> ids, @Nullable Ends ends) {
-    DurableReads<Bytes, Entry> durable = DurableReads.of(target);
-    if (durable == null || ends == null || ids.size() > 1) {
+    if (ends == null || ids.size() > 1) {
       return read(ids);
     }
     Bytes id = ids.get(0);
-    return found(id, List.of(), call(() -> durable.getToWrite(id, ends)).orElse(null));
+    return found(
+        id, List.of(), call(() -> StoreKeyspace.durable(target).getToWrite(id, ends)).orElse(null));
   }
 
   /** Waits until a result of {@link #readToWrite} that has led to no write is durable. */
@@ -270,14 +271,11 @@ final class StoredEntries<K, V> {
     withDurable(keyspace, durable -> durable.awaitDurableScans(prefix));
   }
 
-  static void withDurable(Keyspace target, Consumer<DurableReads<Bytes, Entry>> action) {
-    DurableReads<Bytes, Entry> durable = DurableReads.of(target);
-    if (durable != null) {
-      call(() -> {
-        action.accept(durable);
-        return true;
-      });
-    }
+  static void withDurable(Keyspace target, Consumer<DurableCalls<Keyspace, Bytes, Entry>> action) {
+    call(() -> {
+      action.accept(StoreKeyspace.durable(target));
+      return true;
+    });
   }
 
   /** Like {@link #read}, but possibly from the near cache, so no write may depend on the result. */
@@ -390,7 +388,7 @@ final class StoredEntries<K, V> {
 
   /** Runs a call on a view of the keyspace, whose writes may wait for the disk only at its end. */
   <T> T inBulk(Function<Keyspace, T> writes) {
-    return call(() -> BulkWrites.run(keyspace, writes));
+    return call(() -> StoreKeyspace.durable(keyspace).inBulk(writes));
   }
 
   /**
@@ -425,9 +423,11 @@ final class StoredEntries<K, V> {
    * made none, because a key has changed or the store does not take them together.
    */
   boolean tryWriteAll(List<Write> writes) {
-    if (!(keyspace instanceof Edits.Blocking store)) {
+    Store store = Store.of(keyspace);
+    if (store == null) {
       return false;
     }
+    EscapedWrites.checkWrite(keyspace.name());
     List<Check> checks = new ArrayList<>();
     List<Request> puts = new ArrayList<>();
     for (Write write : writes) {
@@ -443,7 +443,10 @@ final class StoredEntries<K, V> {
               PutOptions.ALWAYS.expires(expiry)));
     }
     try {
-      return store.transact(new Request.Transact(checks, puts, List.of())).failedCheck()
+      Request request = new Request.Transact(checks, puts, List.of());
+      return store
+              .call(request, Arguments.nanos(keyspace.timeout()), Decoders.TRANSACTED)
+              .failedCheck()
           == Response.Transacted.SUCCEEDED;
     } catch (KvException e) {
       if (isRefusal(e)) {

@@ -5,8 +5,10 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
@@ -52,6 +54,7 @@ public final class NearCache<K, V> implements AutoCloseable {
   private final boolean sharesValues;
   private final Slots slots;
   private final @Nullable Revalidator revalidator;
+  private final long timeoutNanos;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
@@ -66,10 +69,10 @@ public final class NearCache<K, V> implements AutoCloseable {
     this.keyspace = keyspace;
     this.sharesValues = sharesValues;
     this.slots = new Slots(keyspace.keyspace().name(), maxEntries, CacheBudget.PROCESS);
+    Store store = Store.of(keyspace.keyspace());
     this.revalidator =
-        keyspace.keyspace() instanceof RemoteKeyspace remote
-            ? Revalidator.start(remote, slots, maxStaleness)
-            : null;
+        store != null && store.isRemote() ? Revalidator.start(store, slots, maxStaleness) : null;
+    this.timeoutNanos = Arguments.nanos(keyspace.keyspace().timeout());
   }
 
   /**
@@ -112,7 +115,7 @@ public final class NearCache<K, V> implements AutoCloseable {
       return keyspace.get(key);
     }
     Load load = new Load(remote, bytes);
-    return load.end(remote.keyspace().execute(load.request()));
+    return load.end(remote.store().execute(load.request(), timeoutNanos));
   }
 
   /** Like {@link #get}, without blocking. A hit returns a completed future. */
@@ -133,7 +136,10 @@ public final class NearCache<K, V> implements AutoCloseable {
     }
     Load load = new Load(remote, bytes);
     return Futures.unwrapping(
-        remote.keyspace().send(load.request(), keyspace.keyspace().timeout()).thenApply(load::end));
+        remote
+            .store()
+            .submit(load.request(), timeoutNanos, Decoders.RESPONSE)
+            .thenApply(load::end));
   }
 
   private Slots.@Nullable Slot count(Slots.@Nullable Slot slot) {

@@ -4,8 +4,9 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -34,7 +35,7 @@ final class Revalidator {
   /** The pause after a node has refused a poll for good, as before an upgrade. */
   private static final long REFUSED_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private final RemoteKeyspace keyspace;
+  private final Store store;
   private final Slots slots;
   private final Clock clock;
   private final long boundNanos;
@@ -50,23 +51,23 @@ final class Revalidator {
   private long readNanos;
   private boolean hasWarned;
 
-  private Revalidator(RemoteKeyspace keyspace, Slots slots, Duration bound) {
-    this.keyspace = keyspace;
+  private Revalidator(Store store, Slots slots, Duration bound) {
+    this.store = store;
     this.slots = slots;
-    this.clock = keyspace.platform().clock();
+    this.clock = store.platform().clock();
     this.boundNanos = Arguments.nanos(bound);
     this.confirmedUntilNanos = clock.nanos();
-    this.stopListening = keyspace.observe(new CallResults(slots));
+    this.stopListening = store.observe(new CallResults(slots));
   }
 
-  static Revalidator start(RemoteKeyspace keyspace, Slots slots, Duration bound) {
-    Revalidator revalidator = new Revalidator(keyspace, slots, bound);
+  static Revalidator start(Store store, Slots slots, Duration bound) {
+    Revalidator revalidator = new Revalidator(store, slots, bound);
     var _ = revalidator.isConfirmed(revalidator.clock.nanos());
     return revalidator;
   }
 
-  RemoteKeyspace keyspace() {
-    return keyspace;
+  Store store() {
+    return store;
   }
 
   Clock clock() {
@@ -80,7 +81,7 @@ final class Revalidator {
     if (!wasRead) {
       wasRead = true;
       if (!isClosed && isPolling.compareAndSet(false, true)) {
-        keyspace.platform().scheduler().execute(this::poll);
+        store.platform().scheduler().execute(this::poll);
       }
     }
     return nowNanos - confirmedUntilNanos < 0 && !isClosed;
@@ -89,6 +90,14 @@ final class Revalidator {
   /** Returns whether the polls report changes of a key. */
   boolean covers(Bytes key) {
     return ranges.stream().anyMatch(range -> range.contains(key));
+  }
+
+  /** The response waits for none of the application's continuations, and occupies no I/O thread. */
+  private CompletableFuture<Response> send(Request request) {
+    return store
+        .background()
+        .submit(request, POLL_TIMEOUT.toNanos(), Decoders.RESPONSE)
+        .whenCompleteAsync((_, _) -> {}, store.platform().scheduler()::execute);
   }
 
   private void poll() {
@@ -106,12 +115,12 @@ final class Revalidator {
     Request request = new Request.Revalidate(slots.keyspace(), List.of(KeyRange.all()), token);
     var _ =
         CompletableFuture.completedFuture(request)
-            .thenCompose(it -> keyspace.sendInBackground(it, POLL_TIMEOUT))
+            .thenCompose(this::send)
             .thenAccept(response -> apply((Response.Invalidated) response, now))
             .whenComplete((done, failure) -> {
               long pause = failure == null ? usualPause() : failed(Futures.unwrap(failure));
               long left = Math.max(0, now + pause - clock.nanos());
-              keyspace.platform().scheduler().schedule(this::poll, Duration.ofNanos(left));
+              store.platform().scheduler().schedule(this::poll, Duration.ofNanos(left));
             });
   }
 

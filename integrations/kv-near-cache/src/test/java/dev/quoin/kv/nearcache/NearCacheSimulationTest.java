@@ -14,24 +14,25 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.TypedEntry;
-import dev.quoin.kv.internal.call.CallObserver;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
+import dev.quoin.kv.internal.store.CallObserver;
+import dev.quoin.kv.internal.store.Decoder;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -98,9 +99,11 @@ class NearCacheSimulationTest {
               });
     }
 
-    void startClient(UnaryOperator<Keyspace> mutation) {
+    void startClient(UnaryOperator<Store> mutation) {
       Kv kv = cluster.cluster().client();
-      Keyspace keyspace = mutation.apply(kv.keyspace(KEYSPACE).withTimeout(Duration.ofSeconds(1)));
+      Keyspace keyspace =
+          ForwardingStore.decorate(
+              kv.keyspace(KEYSPACE).withTimeout(Duration.ofSeconds(1)), mutation);
       // Large enough never to evict, because Caffeine's choice of a victim is not repeatable.
       NearCache<String, Long> near =
           NearCache.of(keyspace.typed(Codec.utf8(), Codec.int64()), 10_000, BOUND);
@@ -159,14 +162,13 @@ class NearCacheSimulationTest {
     }
   }
 
-  private static void run(long seed, UnaryOperator<Keyspace> mutation) {
+  private static void run(long seed, UnaryOperator<Store> mutation) {
     try (Testbed cluster = Testbed.start(SimulationOptions.defaults().shards(2), seed)) {
       runDuring(cluster, mutation, () -> cluster.runWithPartitionsAndSplits(LENGTH));
     }
   }
 
-  private static void runDuring(
-      Testbed cluster, UnaryOperator<Keyspace> mutation, Runnable trouble) {
+  private static void runDuring(Testbed cluster, UnaryOperator<Store> mutation, Runnable trouble) {
     cluster.awaitServing();
     Run run = new Run(cluster);
     run.startClient(mutation);
@@ -196,81 +198,77 @@ class NearCacheSimulationTest {
     }
   }
 
-  /** Returns a keyspace whose calls pass through a handler, which may call the original. */
-  private static Keyspace proxy(Keyspace real, InvocationHandler handler) {
-    Class<?>[] types = {Keyspace.class, RemoteKeyspace.class};
-    return (Keyspace)
-        Proxy.newProxyInstance(
-            Keyspace.class.getClassLoader(),
-            types,
-            (self, method, arguments) -> {
-              try {
-                return method.getName().equals("typed")
-                    ? InvocationHandler.invokeDefault(self, method, arguments)
-                    : handler.invoke(real, method, arguments);
-              } catch (InvocationTargetException e) {
-                throw Objects.requireNonNull(e.getCause());
-              }
-            });
-  }
-
-  /**
-   * Returns the first argument of a proxied call, if any. The mutants select calls by its type,
-   * because a match by name would stop injecting the defect once the cache used another method.
-   */
-  private static @Nullable Object firstOf(Object @Nullable [] arguments) {
-    return arguments == null ? null : arguments[0];
+  /** Returns a view of a store whose polls are a mutant's own. */
+  private static Store polling(
+      Store real, BiFunction<Request.Revalidate, Long, CompletableFuture<Response>> polls) {
+    return new ForwardingStore(real) {
+      @Override
+      public <T> CompletableFuture<T> submit(Request request, long nanos, Decoder<T> decoder) {
+        return polls
+            .apply((Request.Revalidate) request, nanos)
+            .thenApply(response -> decoder.decode(request, response));
+      }
+    };
   }
 
   /** Takes a poll that has failed for one without changes, as a plain watch would. */
-  private static Keyspace withoutConfirmation(Keyspace keyspace) {
-    return proxy(
-        keyspace,
-        (real, method, arguments) ->
-            firstOf(arguments) instanceof Request.Revalidate poll
-                ? ((RemoteKeyspace) real)
-                    .sendInBackground(poll, BOUND.dividedBy(3))
-                    .exceptionally(failure ->
-                        new Response.Invalidated(poll.token(), poll.ranges(), List.of(), false))
-                : method.invoke(real, arguments));
+  private static Store withoutConfirmation(Store real) {
+    return new ForwardingStore(real) {
+      @Override
+      public Store background() {
+        return polling(
+            real,
+            (poll, _) ->
+                real.background()
+                    .submit(poll, BOUND.dividedBy(3).toNanos(), Decoders.RESPONSE)
+                    .exceptionally(_ ->
+                        new Response.Invalidated(poll.token(), poll.ranges(), List.of(), false)));
+      }
+    };
   }
 
   /**
    * Ignores the invalidations of a key while it is loading, as a cache without placeholders would.
    */
-  private static Keyspace withoutPlaceholders(Keyspace keyspace) {
+  private static Store withoutPlaceholders(Store real) {
     List<Bytes> loading = new ArrayList<>();
-    return proxy(
-        keyspace,
-        (real, method, arguments) ->
-            switch (firstOf(arguments)) {
-              case Request.Load load -> {
-                loading.add(load.key());
-                try {
-                  yield method.invoke(real, arguments);
-                } finally {
-                  loading.remove(load.key());
-                }
-              }
-              case Request.Revalidate poll ->
-                  ((RemoteKeyspace) real)
-                      .sendInBackground(poll, (Duration) arguments[1])
-                      .thenApply(Response.Invalidated.class::cast)
-                      .thenApply(it ->
-                          new Response.Invalidated(
-                              it.token(),
-                              it.ranges(),
-                              it.keys().stream().filter(key -> !loading.contains(key)).toList(),
-                              it.all()));
-              case CallObserver observer ->
-                  ((RemoteKeyspace) real)
-                      .observe((request, response) -> {
-                        if (!loading.contains(request.key())) {
-                          observer.ended(request, response);
-                        }
-                      });
-              case null, default -> method.invoke(real, arguments);
-            });
+    Decoder<Response> ignoring =
+        Decoder.of(
+            Response.Invalidated.class,
+            it ->
+                new Response.Invalidated(
+                    it.token(),
+                    it.ranges(),
+                    it.keys().stream().filter(key -> !loading.contains(key)).toList(),
+                    it.all()));
+    return new ForwardingStore(real) {
+      @Override
+      public Response execute(Request request, long nanos) {
+        if (!(request instanceof Request.Load load)) {
+          return real.execute(request, nanos);
+        }
+        loading.add(load.key());
+        try {
+          return real.execute(request, nanos);
+        } finally {
+          loading.remove(load.key());
+        }
+      }
+
+      @Override
+      public Store background() {
+        return polling(real, (poll, nanos) -> real.background().submit(poll, nanos, ignoring));
+      }
+
+      @Override
+      public Runnable observe(CallObserver observer) {
+        return real.observe((request, response) -> {
+          if (!loading.contains(request.key())) {
+            observer.ended(request, response);
+          }
+        });
+      }
+    };
   }
 
   @Tag("campaign")
@@ -278,7 +276,7 @@ class NearCacheSimulationTest {
   @ParameterizedTest
   @ValueSource(strings = {"confirmation", "placeholders"})
   void mutantIsFound(String missing) {
-    UnaryOperator<Keyspace> mutation =
+    UnaryOperator<Store> mutation =
         missing.equals("confirmation")
             ? NearCacheSimulationTest::withoutConfirmation
             : NearCacheSimulationTest::withoutPlaceholders;

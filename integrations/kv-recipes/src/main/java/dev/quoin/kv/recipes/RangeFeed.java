@@ -9,13 +9,19 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.internal.watch.ExpiryReads;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
+import dev.quoin.kv.internal.store.WatchRequests;
 import dev.quoin.kv.internal.watch.FetchingWatch;
 import dev.quoin.kv.internal.watch.HeardShards;
+import dev.quoin.kv.internal.watch.PollingWatch;
 import dev.quoin.kv.internal.watch.WatchAnswer;
 import dev.quoin.kv.internal.wire.ValueWithExpiry;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -80,8 +86,13 @@ final class RangeFeed implements AutoCloseable {
   }
 
   private static @Nullable Watch watchWithExpiries(Keyspace keyspace, KeyRange range) {
+    Store store = Store.of(keyspace);
+    if (store == null) {
+      return null;
+    }
     try {
-      return keyspace instanceof ExpiryReads reads ? reads.watchWithExpiries(range) : null;
+      WatchRequests polls = store.newWatch(Arguments.nanos(keyspace.timeout()));
+      return PollingWatch.withExpiries(polls, store.platform(), keyspace.name(), range);
     } catch (KvException e) {
       if (e.code() == ErrorCode.UNSUPPORTED) {
         return null;
@@ -105,7 +116,13 @@ final class RangeFeed implements AutoCloseable {
       page.entries().forEach(entry -> entries.accept(entry, 0));
       return page.next();
     }
-    Page page = ((ExpiryReads) keyspace).scanWithOwnExpiries(scan);
+    // A renewal does not change an entry, so the ends of leases would be out of date.
+    Request request =
+        new Request.Scan(
+            keyspace.name(), scan, 1, /* withExpiries= */ true, /* omitsLeaseEnds= */ true);
+    Page page =
+        Objects.requireNonNull(Store.of(keyspace))
+            .call(request, Arguments.nanos(keyspace.timeout()), Decoders.PAGE);
     for (Entry entry : page.entries()) {
       ValueWithExpiry both = ValueWithExpiry.decode(entry.value());
       entries.accept(new Entry(entry.key(), both.value(), entry.version()), both.expiresAtMillis());

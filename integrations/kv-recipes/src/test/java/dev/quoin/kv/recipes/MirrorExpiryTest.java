@@ -11,15 +11,15 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
-import dev.quoin.kv.internal.watch.ExpiryReads;
 import dev.quoin.kv.simulation.scenario.Testbed;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
-import java.lang.reflect.InvocationHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,18 +152,14 @@ class MirrorExpiryTest {
   void mirrorFollowsAClusterBeforeItsUpgradeAndGetsExpiriesAfterIt() {
     Keyspace real = reader.kv().keyspace("tokens");
     AtomicBoolean isUpgraded = new AtomicBoolean();
-    InvocationHandler upgrading =
-        (self, method, arguments) -> {
-          if (method.getDeclaringClass() == ExpiryReads.class && !isUpgraded.get()) {
+    Consumer<Request.Watch> upgrading =
+        poll -> {
+          if (poll.withExpiries() && !isUpgraded.get()) {
             throw KvException.notApplied(ErrorCode.UNSUPPORTED, "the upgrade is not finished");
           }
-          return method.getName().equals("typed")
-              ? InvocationHandler.invokeDefault(self, method, arguments)
-              : LosingHistory.invoke(method, real, arguments);
         };
     tokens.put(LISTED, VALUE, Expiry.after(Duration.ofSeconds(70)));
-    try (Mirror<Bytes, Bytes> mirror =
-        start((Keyspace) LosingHistory.proxy(upgrading, Keyspace.class, ExpiryReads.class))) {
+    try (Mirror<Bytes, Bytes> mirror = start(LosingHistory.checking(real, upgrading, _ -> {}))) {
       tokens.put(WATCHED, VALUE);
       testbed.until("the change", () -> mirror.asMap().size() == 2);
 

@@ -1,6 +1,6 @@
 package dev.quoin.kv.records;
 
-import dev.quoin.kv.internal.call.PlatformKeyspace;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -19,9 +19,10 @@ final class ClockMismatch {
 
   static void warnOnce(StoreContext context) {
     Clock system = Platform.system().clock();
+    Store store = Store.of(context.keyspace());
     if (context.platform().clock().equals(system)
-        && context.keyspace() instanceof PlatformKeyspace keyspace
-        && !keyspace.platform().clock().equals(system)
+        && store != null
+        && !store.platform().clock().equals(system)
         && !context.shared().hasReportedClock.getAndSet(true)) {
       LOG.log(
           Level.WARNING,

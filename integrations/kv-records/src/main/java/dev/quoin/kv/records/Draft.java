@@ -3,12 +3,14 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
-import dev.quoin.kv.api.internal.DurableReads;
+import dev.quoin.kv.api.internal.DurableCalls;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Draft {
   private final Kv kv;
-  private final @Nullable DurableReads<Bytes, Entry> durable;
+  private final DurableCalls<Keyspace, Bytes, Entry> durable;
   private final String keyspace;
   private final RecordReads reads;
   private final boolean guesses;
@@ -49,7 +51,7 @@ final class Draft {
 
   private Draft(StoreContext context, RecordReads reads, boolean guesses) {
     this.kv = context.kv();
-    this.durable = DurableReads.of(context.keyspace());
+    this.durable = StoreKeyspace.durable(context.keyspace());
     this.keyspace = context.keyspace().name();
     this.reads = reads;
     this.guesses = guesses;
@@ -110,11 +112,11 @@ final class Draft {
 
   private Map<Bytes, Entry> read(List<Bytes> keys) {
     Bytes decisive = needed;
-    if (durable == null || decisive == null || !unread.contains(decisive)) {
+    if (decisive == null || !unread.contains(decisive)) {
       return reads.getAll(keys);
     }
     try {
-      Map<Bytes, Entry> found = durable.getAllToWrite(keys, decisive, DurableReads.Ends.IF_ABSENT);
+      Map<Bytes, Entry> found = durable.getAllToWrite(keys, decisive, DurableCalls.Ends.IF_ABSENT);
       lacksNeeded = !found.containsKey(decisive);
       return found;
     } catch (KvException e) {
@@ -167,7 +169,7 @@ final class Draft {
    */
   boolean commit() {
     if (writes.isEmpty()) {
-      if (durable != null && !lacksNeeded) {
+      if (!lacksNeeded) {
         durable.awaitDurable(known.keySet());
       }
       return true;
@@ -188,7 +190,7 @@ final class Draft {
 
   /** Waits until the reads are durable, because an exception of the application may reveal them. */
   void awaitDurableBefore(RuntimeException thrown) {
-    if (durable != null && !known.isEmpty()) {
+    if (!known.isEmpty()) {
       durable.awaitDurableBefore(thrown, known.keySet());
     }
   }

@@ -4,7 +4,6 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
@@ -13,9 +12,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.api.internal.DurableReads;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
-import dev.quoin.kv.internal.call.StoreMember;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
@@ -52,10 +50,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform, Kv
 
   /** Ends a call whose last reads have led to no write, once what they have seen is durable. */
   void awaitDurableScans() {
-    DurableReads<Bytes, Entry> durable = DurableReads.of(keyspace);
-    if (durable != null) {
-      durable.awaitDurableScans(prefix());
-    }
+    StoreKeyspace.durable(keyspace).awaitDurableScans(prefix());
   }
 
   RecordReads reads() {
@@ -81,7 +76,8 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform, Kv
   }
 
   boolean isEmbedded() {
-    return keyspace instanceof StoreMember && !(keyspace instanceof RemoteKeyspace);
+    Store store = Store.of(keyspace);
+    return store != null && !store.isRemote();
   }
 
   /**

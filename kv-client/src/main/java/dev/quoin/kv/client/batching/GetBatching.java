@@ -5,7 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BatcherOptions;
-import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.internal.store.Decoder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class GetBatching implements Batching {
 
   @Override
   public List<Response> separate(Request combined, List<Request> gets, Response response) {
-    List<Entry> entries = Calls.as(Response.Entries.class, response, combined).entries();
+    List<Entry> entries = Decoder.as(Response.Entries.class, response, combined).entries();
     Map<Bytes, Entry> byKey = new HashMap<>(2 * entries.size());
     for (Entry entry : entries) {
       byKey.put(entry.key(), entry);

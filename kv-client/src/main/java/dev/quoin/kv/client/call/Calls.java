@@ -5,8 +5,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.internal.call.AcceptedCalls;
-import dev.quoin.kv.internal.call.CallObserver;
-import dev.quoin.kv.internal.call.Outcomes;
+import dev.quoin.kv.internal.store.CallObserver;
+import dev.quoin.kv.internal.store.Decoder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -80,7 +80,7 @@ public final class Calls {
     return accepted;
   }
 
-  /** Implements {@link dev.quoin.kv.internal.call.RemoteKeyspace#observe}. */
+  /** Implements {@link dev.quoin.kv.internal.store.Store#observe}. */
   public Runnable observe(CallObserver observer) {
     return observed.add(observer);
   }
@@ -120,7 +120,8 @@ public final class Calls {
   /** Starts a call whose response must be an instance of {@code kind}. */
   public <R extends Response, T> CallFuture<T> call(
       long timeoutNanos, Request request, Class<R> kind, Function<R, T> decoder) {
-    return call(timeoutNanos, request, response -> decoder.apply(as(kind, response, request)));
+    return call(
+        timeoutNanos, request, response -> decoder.apply(Decoder.as(kind, response, request)));
   }
 
   /** Starts a call that can have several types of response. */
@@ -163,21 +164,6 @@ public final class Calls {
     CallFuture<Response> timer = future(response -> response);
     platform.scheduler().schedule(() -> timer.complete(Response.Done.INSTANCE), time);
     await(timer);
-  }
-
-  /** Casts a response to {@code kind}, or throws {@code INTERNAL} if it has another type. */
-  public static <R extends Response> R as(Class<R> kind, Response response, Request request) {
-    if (kind.isInstance(response)) {
-      return kind.cast(response);
-    }
-    throw new KvException(
-        ErrorCode.INTERNAL,
-        Outcomes.ifUnknown(request.isWrite()),
-        "the node responded to %s with %s instead of %s"
-            .formatted(
-                request.getClass().getSimpleName(),
-                response.getClass().getSimpleName(),
-                kind.getSimpleName()));
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.call.CallObserver;
+import dev.quoin.kv.internal.store.CallObserver;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -5,7 +5,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.api.internal.DurableReads;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.spi.message.Check;
@@ -16,7 +15,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The waits of {@link DurableReads} for a client. A cluster applies only what is durable, so it
+ * The waits of {@code DurableCalls} for a client. A cluster applies only what is durable, so it
  * needs no request. A standalone node answers a transaction only once the last writes to its keys
  * are durable, also if it writes nothing.
  */

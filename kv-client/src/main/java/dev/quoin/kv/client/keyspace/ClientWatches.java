@@ -9,7 +9,8 @@ import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.pool.StillReceivingException;
 import dev.quoin.kv.internal.concurrent.Futures;
-import dev.quoin.kv.internal.watch.WatchableStore;
+import dev.quoin.kv.internal.store.Decoder;
+import dev.quoin.kv.internal.store.WatchRequests;
 import dev.quoin.kv.internal.wire.ResponseSize;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * The poll is then repeated with the whole timeout, which later polls keep while responses are
  * large.
  */
-public final class ClientWatches implements WatchableStore {
+final class ClientWatches implements WatchRequests {
   private static final int LARGE_BYTES = 16 << 10;
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -35,7 +36,7 @@ public final class ClientWatches implements WatchableStore {
   private volatile boolean isLinkSlow;
 
   /** {@code timeoutNanos} is the time allowed for a response, on top of the poll's wait time. */
-  public ClientWatches(Calls calls, long timeoutNanos) {
+  ClientWatches(Calls calls, long timeoutNanos) {
     this.calls = calls;
     this.timeoutNanos = timeoutNanos;
   }
@@ -52,7 +53,7 @@ public final class ClientWatches implements WatchableStore {
           if (isLinkSlow && ResponseSize.heapBytes(response) < LARGE_BYTES) {
             isLinkSlow = false;
           }
-          return Calls.as(Response.Changes.class, response, request);
+          return Decoder.as(Response.Changes.class, response, request);
         });
   }
 

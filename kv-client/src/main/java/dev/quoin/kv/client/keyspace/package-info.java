@@ -1,6 +1,6 @@
 /**
- * Implements keyspaces, transactions and watches as calls to the nodes. Start at {@link
- * dev.quoin.kv.client.keyspace.ClientAsyncKeyspace}.
+ * Implements the store of a client as calls to the nodes. Start at {@link
+ * dev.quoin.kv.client.keyspace.RemoteStore}.
  *
  * <p>Internal to kv-client. May depend on {@code call}.
  */

@@ -9,21 +9,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedCall;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.call.WorkStart;
 import dev.quoin.kv.internal.lease.Leases;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,13 +102,13 @@ class BulkheadTest {
 
   /** Sends the commit of a transaction that has used 9.6 s of its 10 s. */
   private CompletableFuture<Response> lateCommit() {
-    Keyspace users = fixture.client().keyspace("users");
+    Store store = ForwardingStore.behind(fixture.client());
     long began = fixture.time.nanos() - Duration.ofMillis(9_600).toNanos();
     Request commit =
         new Request.Transact(
             List.of(new Check.Unchanged("users", KEY, null)), List.of(), List.of());
     return WorkStart.run(
-        began, () -> ((RemoteKeyspace) users).send(commit, Duration.ofMillis(400)));
+        began, () -> store.submit(commit, Duration.ofMillis(400).toNanos(), Decoders.RESPONSE));
   }
 
   @Test

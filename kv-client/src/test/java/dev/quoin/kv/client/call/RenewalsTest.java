@@ -13,11 +13,12 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.PoolOptions;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.lease.Leases;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,8 +50,9 @@ class RenewalsTest {
   private void assertArrives(Request renewal) {
     fixture.node.calls.clear();
     ClientFixture.ignore(
-        ((RemoteKeyspace) fixture.client().keyspace("users"))
-            .sendInBackground(renewal, Duration.ofSeconds(3)));
+        ForwardingStore.behind(fixture.client())
+            .background()
+            .submit(renewal, Duration.ofSeconds(3).toNanos(), Decoders.RESPONSE));
     fixture.advanceMillis(20);
     assertThat(fixture.node.calls).extracting(call -> call.request).containsExactly(renewal);
   }

@@ -10,6 +10,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -94,6 +95,6 @@ class InterruptTest {
     assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);
     assertThat(failure.getStackTrace())
         .as("the stack trace is the caller's")
-        .anyMatch(frame -> frame.getClassName().equals(ClientKeyspace.class.getName()));
+        .anyMatch(frame -> frame.getClassName().equals(StoreKeyspace.class.getName()));
   }
 }

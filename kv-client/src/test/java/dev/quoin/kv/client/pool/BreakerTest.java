@@ -23,6 +23,7 @@ import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedNode;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,9 +73,9 @@ class BreakerTest {
       case PUT -> keyspace.put(key, key);
       case SCAN -> keyspace.scan(Scan.all());
       case WATCH ->
-          fixture
-              .client()
-              .changes(new Request.Watch("users", KeyRange.prefix(key), Bytes.EMPTY, false, 0));
+          ForwardingStore.behind(fixture.client())
+              .newWatch(Duration.ofSeconds(10).toNanos())
+              .ask(new Request.Watch("users", KeyRange.prefix(key), Bytes.EMPTY, false, 0));
     };
   }
 

@@ -51,11 +51,15 @@ public sealed interface Result {
 
   /** Entries or sessions were deleted. If the command reached its limit, more may remain. */
   record Deleted(long count, boolean more) implements Result {
+    private static final Response NONE = new Response.Counted(0);
+    private static final Response ONE = new Response.Counted(1);
+
     @Override
     public Response toResponse(Request request) {
-      return request.range() == null
-          ? new Response.Counted(count)
-          : new Response.Removed(count, more);
+      if (request.range() != null) {
+        return new Response.Removed(count, more);
+      }
+      return count == 0 ? NONE : count == 1 ? ONE : new Response.Counted(count);
     }
   }
 

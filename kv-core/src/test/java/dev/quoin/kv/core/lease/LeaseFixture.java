@@ -1,29 +1,27 @@
 package dev.quoin.kv.core.lease;
 
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
-import dev.quoin.kv.core.Internals;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.internal.lease.Leases;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Deque;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** An embedded store on virtual time, with leases of healthy and failing clients. */
@@ -64,35 +62,25 @@ final class LeaseFixture implements AutoCloseable {
 
   /** Returns a lease whose client has its own clock and threads. */
   Lease lease(Platform platform) {
-    return Leases.begin(kv, Internals.transactions(kv), platform, TTL);
+    return Leases.begin(kv, ForwardingStore.behind(kv), platform, TTL);
   }
 
   /** Returns a lease whose next commits fail: before they run if NOT_APPLIED, otherwise after. */
   Lease failingLease(Deque<KvException> failures) {
-    TransactionalStore store = Internals.transactions(kv);
-    TransactionalStore failing =
-        new TransactionalStore() {
+    Store store = ForwardingStore.behind(kv);
+    Store failing =
+        new ForwardingStore(store) {
           @Override
-          public Keyspace keyspace(String name) {
-            return store.keyspace(name);
-          }
-
-          @Override
-          public Response.Transacted commit(Request.Transact request, long nanos) {
+          public Response execute(Request request, long nanos) {
             KvException failure = failures.poll();
             if (failure != null && failure.outcome() == Outcome.NOT_APPLIED) {
               throw failure;
             }
-            Response.Transacted result = store.commit(request, nanos);
+            Response result = store.execute(request, nanos);
             if (failure != null) {
               throw failure;
             }
             return result;
-          }
-
-          @Override
-          public void pause(Duration pause) {
-            LockSupport.parkNanos(pause.toNanos());
           }
         };
     return Leases.begin(kv, failing, time.platform(), TTL);

@@ -12,12 +12,12 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Page;
-import dev.quoin.kv.core.Internals;
 import dev.quoin.kv.internal.lease.Leases;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -115,7 +115,7 @@ class LongQueueTest {
     Lease lease =
         Leases.begin(
             counting(Kv.class, fixture.kv),
-            Internals.transactions(fixture.kv),
+            ForwardingStore.behind(fixture.kv),
             fixture.time.platform(),
             TIMEOUT);
     Hold first = lease.lock("billing").lock(TIMEOUT);
@@ -205,24 +205,14 @@ class LongQueueTest {
   void onlyAFewWaitersOfALockWriteTheirTicketsAtOnce() throws Exception {
     CompletableFuture<Boolean> answers = new CompletableFuture<>();
     AtomicInteger writes = new AtomicInteger();
-    TransactionalStore store = Internals.transactions(fixture.kv);
-    TransactionalStore slow =
-        new TransactionalStore() {
+    Store store = ForwardingStore.behind(fixture.kv);
+    Store slow =
+        new ForwardingStore(store) {
           @Override
-          public Keyspace keyspace(String name) {
-            return store.keyspace(name);
-          }
-
-          @Override
-          public Response.Transacted commit(Request.Transact request, long nanos) {
+          public Response execute(Request request, long nanos) {
             writes.incrementAndGet();
             answers.join();
-            return store.commit(request, nanos);
-          }
-
-          @Override
-          public void pause(Duration time) {
-            store.pause(time);
+            return store.execute(request, nanos);
           }
         };
     Lease lease = Leases.begin(fixture.kv, slow, fixture.time.platform(), TIMEOUT);

@@ -1,7 +1,7 @@
 package dev.quoin.kv.internal.call;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.api.internal.DurableReads.Ends;
+import dev.quoin.kv.api.internal.DurableCalls.Ends;
 import org.jspecify.annotations.Nullable;
 
 /**

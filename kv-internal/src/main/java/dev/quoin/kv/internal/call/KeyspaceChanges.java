@@ -5,27 +5,24 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Route;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.spi.runtime.Clock;
-import java.time.Duration;
 
 /**
- * One call of {@link Kv#createKeyspace} or {@link Kv#dropKeyspace} on a node or a cluster. It looks
- * the keyspace up first, so that only the first of many callers writes to the catalog.
+ * One call of {@link Kv#createKeyspace} or {@link Kv#dropKeyspace}. It looks the keyspace up first,
+ * so that only the first of many callers writes to the catalog.
  */
 public final class KeyspaceChanges {
-  private final SnapshotView.Requests requests;
-  private final Clock clock;
+  private final Store store;
   private final long endNanos;
 
   /** Starts the call's timeout. */
-  public KeyspaceChanges(SnapshotView.Requests requests, Clock clock, Duration timeout) {
-    this.requests = requests;
-    this.clock = clock;
-    this.endNanos = clock.nanos() + Arguments.nanos(timeout);
+  public KeyspaceChanges(Store store, long nanos) {
+    this.store = store;
+    this.endNanos = store.platform().clock().nanos() + nanos;
   }
 
   /** Implements {@link Kv#createKeyspace}. */
@@ -74,7 +71,7 @@ public final class KeyspaceChanges {
   }
 
   /** Throws CONDITION_FAILED unless an existing keyspace has the rule that a caller wants. */
-  public static void checkRule(String name, RouteRule actual, RouteRule wanted) {
+  private static void checkRule(String name, RouteRule actual, RouteRule wanted) {
     if (!actual.equals(wanted)) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
@@ -89,6 +86,6 @@ public final class KeyspaceChanges {
   }
 
   private Response send(Request request) {
-    return requests.execute(request, Duration.ofNanos(Math.max(1, endNanos - clock.nanos())));
+    return store.execute(request, Math.max(1, endNanos - store.platform().clock().nanos()));
   }
 }

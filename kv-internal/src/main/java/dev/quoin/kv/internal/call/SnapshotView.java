@@ -10,24 +10,23 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.OpenReadView;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.internal.store.Decoder;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.SnapshotRequests;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link Kv#openView} and {@link Kv#read} for any store that executes the requests for
@@ -39,42 +38,26 @@ public final class SnapshotView implements OpenReadView {
   /** Short, because the caller is waiting and the snapshot also ends by itself. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * Executes a request, and blocks until it has a response or the time is up. An interrupt must not
-   * keep a snapshot from being closed.
-   */
-  public interface Requests {
-    Response execute(Request request, Duration timeout);
-
-    /** Called when the view has been closed. */
-    default void ended() {}
-  }
-
-  private final Kv store;
-  private final Requests requests;
+  private final Store store;
+  private final SnapshotRequests requests;
   private final Duration timeout;
   private final Bytes snapshot;
   private final AtomicBoolean hasEnded = new AtomicBoolean();
 
-  private SnapshotView(Kv store, Requests requests, Duration timeout, Bytes snapshot) {
+  private SnapshotView(Store store, SnapshotRequests requests, Duration timeout, Bytes snapshot) {
     this.store = store;
     this.requests = requests;
     this.timeout = timeout;
     this.snapshot = snapshot;
   }
 
-  /** Implements {@link Kv#read} for a store that implements {@link Kv#openView}. */
-  public static <T extends @Nullable Object> T run(
-      Kv store, Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    Objects.requireNonNull(work, "work");
-    try (OpenReadView view = store.openView(keyspaces, lifetime)) {
-      return work.apply(view);
-    }
-  }
-
   /** Opens a snapshot. {@code timeout} applies to each request. */
   public static OpenReadView open(
-      Kv store, Requests requests, Duration timeout, Set<String> keyspaces, Duration lifetime) {
+      Store store,
+      SnapshotRequests requests,
+      Duration timeout,
+      Set<String> keyspaces,
+      Duration lifetime) {
     Request.OpenSnapshot open =
         new Request.OpenSnapshot(
             keyspaces.stream()
@@ -113,13 +96,13 @@ public final class SnapshotView implements OpenReadView {
     return new Request.ReadSnapshot(snapshot, read);
   }
 
-  private Response read(Request read) {
-    return requests.execute(inView(read), timeout);
+  private <T> T read(Request read, Decoder<T> decoder) {
+    return decoder.decode(read, requests.execute(inView(read), timeout));
   }
 
   @Override
   public void checkSameStore(Keyspace keyspace) {
-    if (StoreMember.isForeign(keyspace, store.keyspace(keyspace.name()))) {
+    if (store.isForeign(keyspace)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "keyspace %s belongs to another store than the view; get it from the Kv on which you open the view"
@@ -129,31 +112,23 @@ public final class SnapshotView implements OpenReadView {
 
   @Override
   public Map<Bytes, Entry> getAll(String keyspace, Collection<Bytes> keys) {
-    Request request = new Request.GetAll(keyspace, List.copyOf(keys), ReadOptions.DEFAULT);
-    Map<Bytes, Entry> found = new LinkedHashMap<>();
-    ((Response.Entries) read(request)).entries().forEach(entry -> found.put(entry.key(), entry));
-    return found;
+    return read(
+        new Request.GetAll(keyspace, List.copyOf(keys), ReadOptions.DEFAULT), Decoders.ENTRIES);
   }
 
   @Override
   public Optional<Instant> expiry(String keyspace, Bytes key) {
-    Request request = new Request.GetExpiry(keyspace, key, ReadOptions.DEFAULT);
-    long millis = ((Response.Lifetime) read(request)).expiresAtMillis();
-    return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    return read(new Request.GetExpiry(keyspace, key, ReadOptions.DEFAULT), Decoders.EXPIRY);
   }
 
   @Override
   public long count(String keyspace, KeyRange range) {
-    return ((Response.Counted) read(new Request.Count(keyspace, range))).count();
+    return read(new Request.Count(keyspace, range), Decoders.COUNT);
   }
 
   @Override
   public Page scan(String keyspace, Scan scan) {
-    Response.Page page =
-        (Response.Page) read(new Request.Scan(keyspace, scan.with(ReadOptions.DEFAULT), 1));
-    List<Entry> entries = page.entries();
-    return new Page(
-        entries, page.more() ? scan.after(entries.getLast().key(), entries.size()) : null);
+    return read(new Request.Scan(keyspace, scan.with(ReadOptions.DEFAULT), 1), Decoders.PAGE);
   }
 
   /** Checks each entry, so that a stream that escapes fails even if it has only one page. */

@@ -1,10 +1,10 @@
 /**
- * The calls of a keyspace as the client, the embedded store and the transports share them: the
- * blocking and snapshot views, the outcome of retries, work on a range in steps, and the memory of
- * unfinished calls.
+ * The calls of a keyspace as the client, the embedded store and the transports share them: the view
+ * of a snapshot, the outcome of retries, work on a range in steps, and the memory of unfinished
+ * calls.
  *
- * <p>Start with {@link dev.quoin.kv.internal.call.AcceptedCalls}. May depend on {@code wire} and
- * {@code concurrent}.
+ * <p>Start with {@link dev.quoin.kv.internal.call.AcceptedCalls}. May depend on {@code store},
+ * {@code wire} and {@code concurrent}.
  */
 @NullMarked
 package dev.quoin.kv.internal.call;

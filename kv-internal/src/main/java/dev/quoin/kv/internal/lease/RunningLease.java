@@ -13,7 +13,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Semaphore;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.internal.concurrent.Turns;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
@@ -60,7 +60,7 @@ public final class RunningLease implements Lease {
   private final Kv kv;
   private final StoreLeases store;
   private final Platform platform;
-  private final TransactionalStore waits;
+  private final Store waits;
   private final Duration time;
   private final Cleanups cleanups;
   private final Map<ShardLease.RecordId, ShardLease> records = new ConcurrentHashMap<>();
@@ -88,7 +88,7 @@ public final class RunningLease implements Lease {
   /** The number of the latest round. Only that round schedules another. */
   private final AtomicInteger rounds = new AtomicInteger();
 
-  private RunningLease(Kv kv, TransactionalStore store, Platform platform, Duration time) {
+  private RunningLease(Kv kv, Store store, Platform platform, Duration time) {
     this.kv = kv;
     this.platform = platform;
     this.waits = store;
@@ -104,7 +104,7 @@ public final class RunningLease implements Lease {
   }
 
   /** Creates a lease and starts renewing it. */
-  public static Lease begin(Kv kv, TransactionalStore store, Platform platform, Duration time) {
+  public static Lease begin(Kv kv, Store store, Platform platform, Duration time) {
     RunningLease lease = new RunningLease(kv, store, platform, time);
     lease.renew();
     return lease;

@@ -5,7 +5,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.call.BackgroundCalls;
 import dev.quoin.kv.internal.concurrent.InsertionOrderedSet;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
@@ -233,8 +232,8 @@ final class ShardLease {
     if (expected.isEmpty()) {
       return CompletableFuture.completedFuture(RenewalResult.RENEWED);
     }
-    return BackgroundCalls.of(lease.kv().keyspace(recordId.keyspace()).withTimeout(timeout))
-        .getAll(expected.stream().map(OwnedTicket::key).toList())
+    return store
+        .getAllAsync(recordId.keyspace(), expected.stream().map(OwnedTicket::key).toList(), timeout)
         .thenApply(present -> {
           for (OwnedTicket ticket : expected) {
             if (!present.containsKey(ticket.key()) && ticket.untrack() && ticket.isHeld()) {

@@ -1,12 +1,15 @@
 package dev.quoin.kv.internal.lease;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.internal.concurrent.Futures;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
@@ -16,6 +19,7 @@ import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
@@ -27,11 +31,11 @@ final class StoreLeases {
   private static final Duration LATE_ARRIVAL = Duration.ofMinutes(5);
 
   private final RunningLease lease;
-  private final TransactionalStore store;
+  private final Store store;
   private final AtomicLong id;
   private volatile boolean queuesSpanShards;
 
-  StoreLeases(RunningLease lease, TransactionalStore store) {
+  StoreLeases(RunningLease lease, Store store) {
     this.lease = lease;
     this.store = store;
     this.id = new AtomicLong(newId());
@@ -102,7 +106,8 @@ final class StoreLeases {
             otherwise == null ? List.of() : steps(keyspace.name(), write, otherwise));
     long sent = lease.nanos();
     Response.Transacted done =
-        store.commit(request, Arguments.nanos(deadline.limit(keyspace).timeout()));
+        store.call(
+            request, Arguments.nanos(deadline.limit(keyspace).timeout()), Decoders.TRANSACTED);
     if (done.failedCheck() != Response.Transacted.SUCCEEDED && otherwise == null) {
       return null;
     }
@@ -141,7 +146,18 @@ final class StoreLeases {
   }
 
   long edit(String keyspace, Bytes key, Edit.Lease edit, Duration timeout) {
-    return lastNumber(store.commit(request(keyspace, key, edit), Arguments.nanos(timeout)));
+    return edit(store, request(keyspace, key, edit), timeout);
+  }
+
+  private static long edit(Store target, Request request, Duration timeout) {
+    return lastNumber(target.call(request, Arguments.nanos(timeout), Decoders.TRANSACTED));
+  }
+
+  /** Reads entries in the background. The future's continuations must not block. */
+  CompletableFuture<Map<Bytes, Entry>> getAllAsync(
+      String keyspace, List<Bytes> keys, Duration timeout) {
+    Request request = new Request.GetAll(keyspace, keys, ReadOptions.DEFAULT);
+    return store.background().submit(request, Arguments.nanos(timeout), Decoders.ENTRIES);
   }
 
   /** Like {@link #edit}, for a removal. It finds nothing in a keyspace that was dropped. */
@@ -170,10 +186,11 @@ final class StoreLeases {
   }
 
   CompletableFuture<Long> editAsync(String keyspace, Bytes key, Edit.Lease edit, Duration timeout) {
-    return store
-        .commitAsync(
-            request(keyspace, key, edit), Arguments.nanos(timeout), lease.platform().scheduler())
-        .thenApply(StoreLeases::lastNumber);
+    // A renewal needs no sync, because a power loss also ends the process that holds the lease.
+    Store target = edit.action() == Action.RENEW ? store.unsynced() : store;
+    Request request = request(keyspace, key, edit);
+    return CompletableFuture.supplyAsync(
+        () -> edit(target, request, timeout), lease.platform().scheduler()::executeBlocking);
   }
 
   private static Request.Transact request(String keyspace, Bytes key, Edit.Lease edit) {

@@ -5,7 +5,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.internal.concurrent.Futures;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -24,7 +24,7 @@ final class WaitDeadline {
   static final Duration GRACE = Duration.ofSeconds(1);
 
   private final Platform platform;
-  private final TransactionalStore waits;
+  private final Store waits;
   private final Duration timeout;
   private final long end;
   private final Duration grace;
@@ -33,11 +33,7 @@ final class WaitDeadline {
   private final Predicate<String> isOwn;
 
   WaitDeadline(
-      Platform platform,
-      TransactionalStore waits,
-      Duration timeout,
-      Duration grace,
-      Predicate<String> isOwn) {
+      Platform platform, Store waits, Duration timeout, Duration grace, Predicate<String> isOwn) {
     this.isOwn = isOwn;
     this.grace = grace;
     this.platform = platform;

@@ -1,7 +1,6 @@
 package dev.quoin.kv.internal.transaction;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.internal.call.StoreMember;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
@@ -47,7 +46,7 @@ public final class EscapedWrites {
 
     private record Read(String keyspace, Bytes key) {}
 
-    /** The {@linkplain StoreMember#owner owner} of the keyspace in which each key was last read. */
+    /** The owner of the store in which each key was last read. */
     private final Map<Read, Object> owners = new ConcurrentHashMap<>();
 
     private void add(Object owner, String keyspace, Bytes key) {
@@ -56,7 +55,7 @@ public final class EscapedWrites {
       }
     }
 
-    /** Returns the owner of the keyspace in which a key was read, or null if it was not. */
+    /** Returns the owner of the store in which a key was read, or null if it was not. */
     public @Nullable Object ownerOf(String keyspace, Bytes key) {
       return owners.get(new Read(keyspace, key));
     }

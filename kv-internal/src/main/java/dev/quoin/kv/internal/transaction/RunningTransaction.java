@@ -16,11 +16,12 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.internal.call.StoreMember;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.internal.transaction.OwnWrites.Added;
 import dev.quoin.kv.internal.transaction.OwnWrites.Change;
 import dev.quoin.kv.internal.transaction.OwnWrites.Removed;
 import dev.quoin.kv.internal.transaction.OwnWrites.Written;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.CounterValue;
 import dev.quoin.kv.spi.message.Edit;
@@ -49,7 +50,8 @@ final class RunningTransaction implements Transaction {
 
   private record EntryId(String keyspace, Bytes key) {}
 
-  private final TransactionalStore store;
+  private final Store store;
+  private final long readNanos;
   private final boolean isFirstAttempt;
 
   /** The local time by which the function sees its own puts expire. It never affects the commit. */
@@ -77,7 +79,8 @@ final class RunningTransaction implements Transaction {
 
   private final EscapedWrites.Reads escapedReads = new EscapedWrites.Reads();
 
-  RunningTransaction(TransactionalStore store, Clock clock, boolean isFirstAttempt) {
+  RunningTransaction(Store store, Clock clock, long readNanos, boolean isFirstAttempt) {
+    this.readNanos = readNanos;
     this.isFirstAttempt = isFirstAttempt;
     this.nowMillis = clock.wallMillis();
     this.store = store;
@@ -98,8 +101,7 @@ final class RunningTransaction implements Transaction {
     if (owner != null
         && (!reads.containsKey(id) || counters.containsKey(id))
         && ranges.stream().noneMatch(range -> covers(range, id))
-        && store.keyspace(id.keyspace()) instanceof StoreMember own
-        && owner.equals(own.owner())) {
+        && owner.equals(store.owner())) {
       EscapedWrites.warnOfUnvalidatedRead(id.keyspace());
     }
   }
@@ -169,7 +171,7 @@ final class RunningTransaction implements Transaction {
 
   /** Waits until the only read of an attempt that needs no commit, if any, is durable. */
   void awaitDurableRead(long nanos) {
-    reads.keySet().forEach(id -> store.awaitDurable(id.keyspace(), id.key(), nanos));
+    reads.keySet().forEach(id -> store.awaitDurable(id.keyspace(), List.of(id.key()), nanos));
   }
 
   private Check versionCheck(EntryId id) {
@@ -192,7 +194,7 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public void checkSameStore(Keyspace keyspace) {
-    if (StoreMember.isForeign(keyspace, store.keyspace(keyspace.name()))) {
+    if (store.isForeign(keyspace)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "keyspace %s belongs to another store than the transaction; get it from the Kv that runs the transaction"
@@ -208,7 +210,10 @@ final class RunningTransaction implements Transaction {
       Optional<Entry> entry = reads.get(id);
       if (entry == null) {
         entry = prefetched.remove(id);
-        entry = entry != null ? entry : forNextRead(keyspace).get(key, LINEARIZABLE);
+        entry =
+            entry != null
+                ? entry
+                : forNextRead(keyspace).get(keyspace, key, LINEARIZABLE, readNanos);
         reads.put(id, entry);
       }
       counters.remove(id);
@@ -224,10 +229,14 @@ final class RunningTransaction implements Transaction {
    * Such a read may come from a leader that has been deposed, so a later attempt takes no such
    * risk.
    */
-  private Keyspace forNextRead(String keyspace) {
-    return isFirstAttempt && !(reads.isEmpty() && ranges.isEmpty())
-        ? store.validatedReads(keyspace)
-        : store.keyspace(keyspace);
+  private Store forNextRead(String keyspace) {
+    Store checked = storeFor(keyspace);
+    return isFirstAttempt && !(reads.isEmpty() && ranges.isEmpty()) ? checked.validated() : checked;
+  }
+
+  private Store storeFor(String keyspace) {
+    Arguments.checkKeyspace(keyspace);
+    return store;
   }
 
   /** Returns whether reading an entry takes a request. */
@@ -240,7 +249,8 @@ final class RunningTransaction implements Transaction {
     EntryId id = new EntryId(keyspace, key);
     EntryId extraId = new EntryId(keyspace, extra);
     if (isUnknown(id) && isUnknown(extraId)) {
-      Map<Bytes, Entry> read = forNextRead(keyspace).getAll(List.of(key, extra), LINEARIZABLE);
+      Map<Bytes, Entry> read =
+          forNextRead(keyspace).getAll(keyspace, List.of(key, extra), LINEARIZABLE, readNanos);
       reads.put(id, Optional.ofNullable(read.get(key)));
       prefetched.put(extraId, Optional.ofNullable(read.get(extra)));
     }
@@ -255,7 +265,8 @@ final class RunningTransaction implements Transaction {
       }
     }
     if (!unknown.isEmpty()) {
-      Map<Bytes, Entry> read = forNextRead(keyspace).getAll(unknown, LINEARIZABLE);
+      Map<Bytes, Entry> read =
+          forNextRead(keyspace).getAll(keyspace, unknown, LINEARIZABLE, readNanos);
       unknown.forEach(
           key -> reads.put(new EntryId(keyspace, key), Optional.ofNullable(read.get(key))));
     }
@@ -300,7 +311,8 @@ final class RunningTransaction implements Transaction {
         requests.add(request);
       }
     }
-    List<Page> pages = requests.isEmpty() ? List.of() : store.scanAll(keyspace, requests);
+    List<Page> pages =
+        requests.isEmpty() ? List.of() : storeFor(keyspace).scanAll(keyspace, requests, readNanos);
     for (int i = 0; i < pages.size(); i++) {
       readers.get(i).accept(requests.get(i), pages.get(i));
     }
@@ -312,7 +324,9 @@ final class RunningTransaction implements Transaction {
     List<Bytes> stored =
         keys.stream().filter(key -> dependsOnStore(new EntryId(keyspace, key))).distinct().toList();
     Map<Bytes, Entry> read =
-        stored.isEmpty() ? Map.of() : store.keyspace(keyspace).getAll(stored, LINEARIZABLE);
+        stored.isEmpty()
+            ? Map.of()
+            : storeFor(keyspace).getAll(keyspace, stored, LINEARIZABLE, readNanos);
     Map<Bytes, Entry> entries = new LinkedHashMap<>();
     for (Bytes key : keys) {
       Change change = writes.get(new EntryId(keyspace, key));
@@ -402,7 +416,7 @@ final class RunningTransaction implements Transaction {
 
     // Like any read, this get drops the bounds in favor of a version check. They are put back only
     // after parsing: if that throws, the function has learned more than the bounds would cover.
-    Bytes value = EscapedWrites.unrecorded(() -> get(keyspace, key)).map(Entry::value).orElse(null);
+    Bytes value = get(keyspace, key).map(Entry::value).orElse(null);
     boolean isEnough = CounterValue.parse(key, value) >= amount;
     if (dependsOnStore && bounds != null) {
       List<Long> deltas = change instanceof Added added ? added.deltas() : List.of();

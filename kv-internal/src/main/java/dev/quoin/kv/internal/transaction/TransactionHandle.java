@@ -8,6 +8,7 @@ import dev.quoin.kv.OpenTransaction;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Reads;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -28,17 +29,18 @@ import java.util.function.Supplier;
  */
 final class TransactionHandle extends LockedTransaction implements OpenTransaction {
   private final TransactionRunner runner;
-  private final TransactionalStore store;
+  private final Store store;
   private final Clock clock;
   private final Duration timeout;
 
   /** The numbers of the existing keyspaces that were read. Changes only within a call. */
   private final Map<String, Integer> numbers = new LinkedHashMap<>();
 
-  TransactionHandle(
-      TransactionRunner runner, TransactionalStore store, Clock clock, Duration timeout) {
+  TransactionHandle(TransactionRunner runner, Store store, Clock clock, Duration timeout) {
     // A framework's retry is a new handle, which must not read from the same deposed leader again.
-    super(new RunningTransaction(store, clock, /* isFirstAttempt= */ false));
+    super(
+        new RunningTransaction(
+            store, clock, Arguments.nanos(timeout), /* isFirstAttempt= */ false));
     this.runner = runner;
     this.store = store;
     this.clock = clock;

@@ -12,6 +12,9 @@ import dev.quoin.kv.internal.call.WorkStart;
 import dev.quoin.kv.internal.call.WriteWait;
 import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -46,7 +49,7 @@ public final class TransactionRunner {
 
   private static final ScopedValue<Frame> INNERMOST = ScopedValue.newInstance();
 
-  private final TransactionalStore store;
+  private final Store store;
   private final Platform platform;
   private final Duration timeout;
   private final ConflictQueues conflictQueues = new ConflictQueues();
@@ -56,7 +59,7 @@ public final class TransactionRunner {
    *
    * @param timeout the time limit for a transaction, including all its attempts
    */
-  public TransactionRunner(TransactionalStore store, Platform platform, Duration timeout) {
+  public TransactionRunner(Store store, Platform platform, Duration timeout) {
     this.store = store;
     this.platform = platform;
     this.timeout = timeout;
@@ -85,7 +88,7 @@ public final class TransactionRunner {
     try {
       for (int attempt = 0; ; attempt++) {
         RunningTransaction transaction =
-            new RunningTransaction(store, platform.clock(), attempt == 0);
+            new RunningTransaction(store, platform.clock(), Arguments.nanos(timeout), attempt == 0);
         Supplier<T> completion = attempt(transaction, work);
         long leftNanos = end - platform.clock().nanos();
         conflict = end(transaction, leftNanos, marginNanos, conflict);
@@ -196,7 +199,7 @@ public final class TransactionRunner {
 
   /** Returns the check that failed, or null on success. */
   private @Nullable Check send(Request.Transact commit, long nanos) {
-    int failed = reportNested(commit, store.commit(commit, nanos)).failedCheck();
+    int failed = reportNested(commit, store.call(commit, nanos, Decoders.TRANSACTED)).failedCheck();
     return failed == Response.Transacted.SUCCEEDED ? null : commit.checks().get(failed);
   }
 
@@ -279,6 +282,6 @@ public final class TransactionRunner {
     }
     Request.Transact message = TransactionMessages.message(request);
     return TransactionMessages.result(
-        reportNested(message, store.commit(message, timeout.toNanos())));
+        reportNested(message, store.call(message, timeout.toNanos(), Decoders.TRANSACTED)));
   }
 }

@@ -1,8 +1,7 @@
 /**
  * Optimistic transactions for any store that can read entries and commit a request atomically.
  *
- * <p>Start with {@link dev.quoin.kv.internal.transaction.TransactionRunner}. A store implements
- * {@link dev.quoin.kv.internal.transaction.TransactionalStore}.
+ * <p>Start with {@link dev.quoin.kv.internal.transaction.TransactionRunner}.
  */
 @NullMarked
 package dev.quoin.kv.internal.transaction;

@@ -6,6 +6,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.internal.store.WatchRequests;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -34,7 +35,7 @@ public final class PollingWatch implements FetchingWatch {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  private final WatchableStore store;
+  private final WatchRequests store;
   private final Platform platform;
   private final String keyspace;
   private final KeyRange range;
@@ -63,7 +64,7 @@ public final class PollingWatch implements FetchingWatch {
   private volatile boolean closed;
 
   private PollingWatch(
-      WatchableStore store,
+      WatchRequests store,
       Platform platform,
       String keyspace,
       KeyRange range,
@@ -82,7 +83,7 @@ public final class PollingWatch implements FetchingWatch {
 
   /** Opens a watch; implements {@link dev.quoin.kv.Keyspace#watch(KeyRange, WatchOptions)}. */
   public static Watch begin(
-      WatchableStore store,
+      WatchRequests store,
       Platform platform,
       String keyspace,
       KeyRange range,
@@ -93,9 +94,12 @@ public final class PollingWatch implements FetchingWatch {
         .open();
   }
 
-  /** Implements {@link ExpiryReads#watchWithExpiries}. */
+  /**
+   * Opens a watch whose changes have their {@linkplain ResumableChanges#expiresAtMillis expiries},
+   * except for entries that a lease owns. Fails with {@code UNSUPPORTED} on nodes that lack them.
+   */
   public static Watch withExpiries(
-      WatchableStore store, Platform platform, String keyspace, KeyRange range) {
+      WatchRequests store, Platform platform, String keyspace, KeyRange range) {
     return new PollingWatch(store, platform, keyspace, range, false, true, WatchToken.NOW).open();
   }
 

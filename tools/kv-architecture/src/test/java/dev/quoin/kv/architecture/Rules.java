@@ -92,6 +92,8 @@ final class Rules {
   /** Modules whose time, threads, randomness and files come from {@code spi.runtime}. */
   static final String[] SIMULATED = {
     "dev.quoin.kv.internal.call",
+    "dev.quoin.kv.internal.kv",
+    "dev.quoin.kv.internal.store",
     "dev.quoin.kv.internal.lease",
     "dev.quoin.kv.internal.transaction",
     "dev.quoin.kv.internal.watch",

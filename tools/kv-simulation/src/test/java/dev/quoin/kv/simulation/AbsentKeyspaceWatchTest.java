@@ -10,8 +10,8 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.internal.store.WatchRequests;
 import dev.quoin.kv.internal.watch.PollingWatch;
-import dev.quoin.kv.internal.watch.WatchableStore;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -81,8 +81,8 @@ class AbsentKeyspaceWatchTest {
   }
 
   /** A client that reaches only this node would lose time on trying the others. */
-  private WatchableStore pollsOf(String node) {
-    return new WatchableStore() {
+  private WatchRequests pollsOf(String node) {
+    return new WatchRequests() {
       @Override
       public CompletableFuture<Response.Changes> ask(Request.Watch request) {
         return cluster

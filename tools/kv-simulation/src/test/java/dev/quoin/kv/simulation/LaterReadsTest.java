@@ -10,9 +10,11 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
@@ -105,7 +107,7 @@ class LaterReadsTest {
   @ValueSource(booleans = {false, true})
   void batchSkipsTheQuorumRoundOnlyIfACommitValidatesEachGet(boolean hasPlainGet) {
     start(1);
-    AsyncKeyspace validated = ClusterDriver.storeOf(kv).validatedReads(NAME).async();
+    AsyncKeyspace validated = ForwardingStore.decorate(kv.keyspace(NAME), Store::validated).async();
     AsyncKeyspace other = hasPlainGet ? kv.keyspace(NAME).async() : validated;
     List<Bytes> keys = IntStream.range(0, 200).mapToObj(i -> utf8("k" + i)).toList();
     Bytes middle = keys.get(150);

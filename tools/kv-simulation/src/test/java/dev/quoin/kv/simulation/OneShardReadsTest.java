@@ -19,9 +19,11 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.SimulatedNode;
 import java.time.Duration;
@@ -152,7 +154,9 @@ class OneShardReadsTest {
             List.of(new Request.OpenSnapshot.Part(NAME, KeyRange.all())), 60_000);
 
     for (int count = 1; count <= 300; count++) {
-      cluster.await(client.snapshot(open, Duration.ofSeconds(1)));
+      cluster.await(
+          ForwardingStore.behind(client)
+              .submit(open, Duration.ofSeconds(1).toNanos(), Decoders.RESPONSE));
       assertThat(leader.snapshots()).isEqualTo(Math.min(count, 128));
     }
   }
@@ -173,7 +177,9 @@ class OneShardReadsTest {
 
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      calls.add(client.snapshot(open, Duration.ofSeconds(1)));
+      calls.add(
+          ForwardingStore.behind(client)
+              .submit(open, Duration.ofSeconds(1).toNanos(), Decoders.RESPONSE));
     }
     while (!calls.stream().allMatch(CompletableFuture::isDone)) {
       cluster.run(Duration.ofNanos(50_000));

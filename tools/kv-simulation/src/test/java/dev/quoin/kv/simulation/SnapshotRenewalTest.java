@@ -11,9 +11,11 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
@@ -39,7 +41,8 @@ class SnapshotRenewalTest {
   }
 
   private Response send(Request request) {
-    return cluster.await(client.snapshot(request, TIMEOUT));
+    return cluster.await(
+        ForwardingStore.behind(client).submit(request, TIMEOUT.toNanos(), Decoders.RESPONSE));
   }
 
   private Bytes open() {

@@ -8,8 +8,9 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.api.internal.DurableReads;
+import dev.quoin.kv.api.internal.DurableCalls;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
 import dev.quoin.kv.opener.ConflictWarning;
 import dev.quoin.kv.opener.Prefixes;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -197,12 +198,8 @@ final class CacheEntries {
     }
     ConflictWarning conflicts = new ConflictWarning(Platform.system().clock(), keyspace);
     while (true) {
-      DurableReads<Bytes, Entry> durable = DurableReads.of(keyspace);
       Found found =
-          Found.of(
-              durable == null
-                  ? keyspace.get(id)
-                  : durable.getToWrite(id, DurableReads.Ends.IF_PRESENT));
+          Found.of(StoreKeyspace.durable(keyspace).getToWrite(id, DurableCalls.Ends.IF_PRESENT));
       Object existing = decoder.apply(found);
       if (existing != null || replace(id, found, value)) {
         return existing;

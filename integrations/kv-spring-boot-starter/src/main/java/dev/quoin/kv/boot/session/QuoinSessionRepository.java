@@ -9,7 +9,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.internal.call.UnsyncedKeyspace;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
 import dev.quoin.kv.opener.serialization.ObjectKeys;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -118,7 +118,7 @@ public final class QuoinSessionRepository
     boolean isStored =
         after.equals(before)
             || (!outlivesIndex(after, end)
-                && UnsyncedKeyspace.of(keyspace)
+                && StoreKeyspace.unsynced(keyspace)
                     .compareAndSet(key, entry.version(), after.encode(), expiry(now, end))
                     .isPresent());
     if (isStored) {

@@ -15,9 +15,11 @@ import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.StoreKeyspaces;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.call.SnapshotView;
 import dev.quoin.kv.internal.status.StatusFacts;
+import dev.quoin.kv.internal.store.Decoders;
+import dev.quoin.kv.internal.store.Store;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -212,7 +214,8 @@ public final class DumpCommand extends KeyCommand {
   private long copyEntries(
       OpenStore opened, Keyspace keyspace, OutputStream out, RecordFormat chosen, Progress progress)
       throws IOException {
-    if (!(keyspace instanceof RemoteKeyspace remote)) {
+    Store remote = Store.of(keyspace);
+    if (remote == null || !remote.isRemote()) {
       // No other process can write to a local store that this one has open.
       return copy(
           reader(keyspace::scan, scan -> StoreKeyspaces.scanWithExpiries(keyspace, scan)),
@@ -257,9 +260,12 @@ public final class DumpCommand extends KeyCommand {
         .isEventual(client.admin().map().keyspace(keyspace).pool());
   }
 
-  private DumpReader reader(RemoteKeyspace remote, UnaryOperator<Request> scope) {
+  private DumpReader reader(Store remote, UnaryOperator<Request> scope) {
     RemotePages pages =
-        new RemotePages(keyspace, read -> remote.send(scope.apply(read), timeout()));
+        new RemotePages(
+            keyspace,
+            read ->
+                remote.submit(scope.apply(read), Arguments.nanos(timeout()), Decoders.RESPONSE));
     return reader(pages::plain, pages::withExpiries);
   }
 

@@ -16,7 +16,7 @@ import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreKeyspaces;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.records.Index;
 import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.records.Table;
@@ -25,6 +25,7 @@ import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,8 +96,8 @@ class DumpReaderTest {
                 if (request instanceof Request.GetExpiry) {
                   keyspace.delete(utf8("b"));
                 }
-                return ((RemoteKeyspace) client.keyspace("default"))
-                    .send(request, Duration.ofMinutes(1));
+                return ForwardingStore.behind(client)
+                    .submit(request, Duration.ofMinutes(1).toNanos(), Decoders.RESPONSE);
               });
       assertThat(new DumpReader(pages::plain, pages::withExpiries, KeyRange.all()).next())
           .containsExactly(

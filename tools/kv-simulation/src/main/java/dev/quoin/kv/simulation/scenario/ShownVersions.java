@@ -6,8 +6,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.internal.call.CallObserver;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
+import dev.quoin.kv.internal.store.CallObserver;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
@@ -42,9 +41,7 @@ final class ShownVersions implements CallObserver {
   }
 
   static void check(OrdinaryTenant tenant, World world, Kv kv) {
-    var _ =
-        ((RemoteKeyspace) kv.keyspace(OrdinaryTenant.KEYSPACE))
-            .observe(new ShownVersions(tenant, world, kv));
+    var _ = ClusterDriver.storeOf(kv).observe(new ShownVersions(tenant, world, kv));
   }
 
   @Override

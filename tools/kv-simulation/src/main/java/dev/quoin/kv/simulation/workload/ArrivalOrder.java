@@ -1,23 +1,21 @@
 package dev.quoin.kv.simulation.workload;
 
 import dev.quoin.kv.Hold;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.internal.lease.Leases;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.Invariants;
 import dev.quoin.kv.testkit.simulation.internal.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a queue serves its waiters in the order of arrival. A waiter has its place once the
@@ -50,23 +48,24 @@ final class ArrivalOrder {
     return hold;
   }
 
-  /** Counts the blocking writes of a lease, which exclude its regular renewals. */
-  final class Waiter implements TransactionalStore {
+  /** Counts the writes of a lease on its waiter's thread, which exclude its regular renewals. */
+  final class Waiter extends ForwardingStore {
     final Lease lease;
-    private final TransactionalStore store;
     private final List<Hold> later = new ArrayList<>();
+    private @Nullable Thread thread;
     private int writes;
     private long placedAfter = Long.MAX_VALUE;
     private boolean isOvertaken;
     private boolean hasFailedWrite;
 
     private Waiter(Kv client, Duration leaseTime) {
-      this.store = ClusterDriver.storeOf(client);
+      super(ClusterDriver.storeOf(client));
       this.lease = Leases.begin(client, this, ClusterDriver.platformOf(client), leaseTime);
     }
 
     /** Runs a call that must neither overtake nor be overtaken. */
     Hold check(Supplier<Hold> call) {
+      thread = Thread.currentThread();
       writes = 0;
       placedAfter = Long.MAX_VALUE;
       isOvertaken = false;
@@ -90,9 +89,12 @@ final class ArrivalOrder {
     }
 
     @Override
-    public Response.Transacted commit(Request.Transact request, long nanos) {
+    public Response execute(Request request, long nanos) {
+      if (!Thread.currentThread().equals(thread)) {
+        return super.execute(request, nanos);
+      }
       try {
-        Response.Transacted done = store.commit(request, nanos);
+        Response done = super.execute(request, nanos);
         if (++writes == kind.writesToJoin) {
           placedAfter = calls;
         }
@@ -101,22 +103,6 @@ final class ArrivalOrder {
         hasFailedWrite = true;
         throw e;
       }
-    }
-
-    @Override
-    public CompletableFuture<Response.Transacted> commitAsync(
-        Request.Transact request, long nanos, Scheduler scheduler) {
-      return store.commitAsync(request, nanos, scheduler);
-    }
-
-    @Override
-    public Keyspace keyspace(String name) {
-      return store.keyspace(name);
-    }
-
-    @Override
-    public void pause(Duration time) {
-      store.pause(time);
     }
   }
 }

@@ -12,7 +12,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.KvClientBuilder;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public abstract class ClientLoop {
   final Mix mix;
   final SplittableRandom random;
   final Kv kv;
-  final TransactionalStore store;
+  final Store store;
 
   /** The weakest reads that must see this client's own writes. */
   final ReadOptions ownWrites;

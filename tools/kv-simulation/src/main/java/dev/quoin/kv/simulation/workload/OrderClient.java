@@ -15,6 +15,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -96,7 +97,7 @@ final class OrderClient extends ClientLoop {
             checks, steps(id, then), otherwise.isEmpty() ? List.of() : steps(id, otherwise));
     Response.Transacted response;
     try {
-      response = store.commit(request, mix.timeout().toNanos());
+      response = store.call(request, mix.timeout().toNanos(), Decoders.TRANSACTED);
     } catch (KvException e) {
       orders.add(
           new Order(

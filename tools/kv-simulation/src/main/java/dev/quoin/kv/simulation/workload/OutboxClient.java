@@ -9,6 +9,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Watch;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
@@ -111,7 +112,10 @@ final class OutboxClient extends ClientLoop {
     if (routes == 1) {
       kv.keyspace(KEYSPACE).put(keys.get(0), Bytes.EMPTY);
     } else {
-      store.commit(new Request.Transact(List.of(), puts, List.of()), mix.timeout().toNanos());
+      store.call(
+          new Request.Transact(List.of(), puts, List.of()),
+          mix.timeout().toNanos(),
+          Decoders.TRANSACTED);
     }
     keys.forEach(key -> calls.returned.put(key, ++calls.ticks));
     awaited.addAll(keys);

@@ -9,6 +9,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -163,7 +164,10 @@ final class ReservationClient extends ClientLoop {
 
   private List<Response> commit(List<Request> steps) {
     return store
-        .commit(new Request.Transact(List.of(), steps, List.of()), mix.timeout().toNanos())
+        .call(
+            new Request.Transact(List.of(), steps, List.of()),
+            mix.timeout().toNanos(),
+            Decoders.TRANSACTED)
         .responses();
   }
 

@@ -4,13 +4,12 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -18,6 +17,7 @@ import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.history.Operation;
 import dev.quoin.kv.tck.history.Operation.Fate;
 import dev.quoin.kv.tck.history.TransactionHistory;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * strictly serializable, and replaying one must give every result that {@code tryDecrement} has
  * returned. An append reads nothing, so it hides no missing check behind a conflict.
  */
-final class StockClient extends ClientLoop implements TransactionalStore {
+final class StockClient extends ClientLoop {
   static final String KEYSPACE = "stock";
   private static final String LIST = "/list";
   private static final int CALLS_PER_ROUND = 4;
@@ -66,7 +66,7 @@ final class StockClient extends ClientLoop implements TransactionalStore {
   private StockClient(String name, Team team, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.team = team;
-    this.transactions = new TransactionRunner(this, ClusterDriver.platformOf(kv), mix.timeout());
+    this.transactions = new TransactionRunner(new Listing(), store.platform(), mix.timeout());
   }
 
   static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
@@ -122,28 +122,25 @@ final class StockClient extends ClientLoop implements TransactionalStore {
     return new Move(counter, added, amount, tx.tryDecrement(KEYSPACE, utf8(counter), amount));
   }
 
-  @Override
-  public Keyspace keyspace(String name) {
-    return kv.keyspace(name);
-  }
+  /** Adds the appends to each commit that writes. */
+  private final class Listing extends ForwardingStore {
+    Listing() {
+      super(store);
+    }
 
-  @Override
-  public Keyspace validatedReads(String name) {
-    return store.validatedReads(name);
-  }
+    @Override
+    public Store validated() {
+      return store.validated();
+    }
 
-  @Override
-  public Response.Transacted commit(Request.Transact request, long nanos) {
-    List<Request> steps =
-        request.then().isEmpty()
-            ? List.of()
-            : Stream.concat(request.then().stream(), appends.stream()).toList();
-    return store.commit(new Request.Transact(request.checks(), steps, List.of()), nanos);
-  }
-
-  @Override
-  public void pause(Duration time) {
-    store.pause(time);
+    @Override
+    public Response execute(Request request, long nanos) {
+      if (request instanceof Request.Transact commit && !commit.then().isEmpty()) {
+        List<Request> steps = Stream.concat(commit.then().stream(), appends.stream()).toList();
+        return store.execute(new Request.Transact(commit.checks(), steps, List.of()), nanos);
+      }
+      return store.execute(request, nanos);
+    }
   }
 
   @Override

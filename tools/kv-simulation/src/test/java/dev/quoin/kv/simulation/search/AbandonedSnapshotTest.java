@@ -8,8 +8,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
@@ -35,7 +37,12 @@ class AbandonedSnapshotTest {
   private static boolean tryOpen(KvClient client) {
     var parts = List.of(new Request.OpenSnapshot.Part("users", KeyRange.all()));
     try {
-      client.snapshot(new Request.OpenSnapshot(parts, LIFETIME.toMillis()), LIFETIME).join();
+      ForwardingStore.behind(client)
+          .submit(
+              new Request.OpenSnapshot(parts, LIFETIME.toMillis()),
+              LIFETIME.toNanos(),
+              Decoders.RESPONSE)
+          .join();
       return true;
     } catch (CompletionException e) {
       assertThat(((KvException) e.getCause()).code()).isEqualTo(ErrorCode.OVERLOADED);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.internal.call.UnsyncedKeyspace;
+import dev.quoin.kv.internal.kv.StoreKeyspace;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
@@ -39,7 +39,7 @@ final class DurableReadTest {
     try (EmbeddedKv store = EmbeddedKv.open(engine);
         Node node = serve(store);
         Kv client = connect(node)) {
-      UnsyncedKeyspace.of(store.keyspace("orders")).put(utf8("17"), utf8("paid"));
+      StoreKeyspace.unsynced(store.keyspace("orders")).put(utf8("17"), utf8("paid"));
       assertThat(client.keyspace("orders").get(utf8("17"))).isPresent();
       assertThat(syncs).hasValue(0);
 

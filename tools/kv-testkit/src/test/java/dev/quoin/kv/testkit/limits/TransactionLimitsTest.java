@@ -20,10 +20,12 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.tck.internal.ForwardingStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -132,8 +134,8 @@ final class TransactionLimitsTest {
     List<CompletableFuture<Boolean>> calls = new ArrayList<>();
     for (int i = 0; i < 256; i++) {
       calls.add(
-          client
-              .commit(request, TIMEOUT)
+          ForwardingStore.behind(client)
+              .submit(request, TIMEOUT.toNanos(), Decoders.TRANSACTED)
               .handle((response, failure) -> {
                 if (failure != null) {
                   assertThat(Futures.unwrap(failure))

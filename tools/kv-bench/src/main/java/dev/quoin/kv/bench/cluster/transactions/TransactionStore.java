@@ -7,18 +7,20 @@ import dev.quoin.kv.bench.cluster.store.Store;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Payload;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** A store that performs each write as a transaction, on one key or on two in different shards. */
 final class TransactionStore extends Store {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final KvClient client;
+  private final dev.quoin.kv.internal.store.Store store;
   private final ShardMap map;
   private final Payload payload;
   private final int shards;
@@ -26,7 +28,9 @@ final class TransactionStore extends Store {
   /** Fetches the shard map, to keep that call out of the measurement. */
   TransactionStore(KvClient client, Payload payload, int shards) {
     super("transactions on " + shards + " shard(s)");
-    this.client = client;
+    this.store =
+        Objects.requireNonNull(
+            dev.quoin.kv.internal.store.Store.of(client.keyspace(Kv.DEFAULT_KEYSPACE)));
     this.map = client.admin().map();
     this.payload = payload;
     this.shards = shards;
@@ -38,7 +42,8 @@ final class TransactionStore extends Store {
     if (shards > 1) {
       puts.add(put(elsewhere(key)));
     }
-    return client.commit(new Request.Transact(List.of(), puts, List.of()), TIMEOUT);
+    return store.submit(
+        new Request.Transact(List.of(), puts, List.of()), TIMEOUT.toNanos(), Decoders.TRANSACTED);
   }
 
   private Request put(int key) {

@@ -13,9 +13,8 @@ import dev.quoin.kv.cluster.Cluster;
 import dev.quoin.kv.cluster.LayoutOptions;
 import dev.quoin.kv.cluster.catalog.CatalogState;
 import dev.quoin.kv.core.export.Image;
-import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.concurrent.Futures;
-import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -234,11 +233,11 @@ public final class ClusterDriver implements AutoCloseable {
   }
 
   public static Platform platformOf(Kv client) {
-    return ((RemoteKeyspace) client.keyspace(Kv.DEFAULT_KEYSPACE)).platform();
+    return storeOf(client).platform();
   }
 
-  public static TransactionalStore storeOf(Kv client) {
-    return ((RemoteKeyspace) client.keyspace(Kv.DEFAULT_KEYSPACE)).transactions();
+  public static Store storeOf(Kv client) {
+    return Objects.requireNonNull(Store.of(client.keyspace(Kv.DEFAULT_KEYSPACE)));
   }
 
   /** Returns a keyspace of a new client, whose calls are checked against their deadlines. */

@@ -1,4 +1,4 @@
-package dev.quoin.kv.internal.call;
+package dev.quoin.kv.internal.store;
 
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;

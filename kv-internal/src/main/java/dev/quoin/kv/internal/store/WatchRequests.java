@@ -1,12 +1,12 @@
-package dev.quoin.kv.internal.watch;
+package dev.quoin.kv.internal.store;
 
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The store operations that {@code PollingWatch} needs. Implementations must be thread-safe. */
-public interface WatchableStore {
+/** The requests of one watch, to whose responses a client adapts its timeouts. Thread-safe. */
+public interface WatchRequests {
   /**
    * Sends a long poll for changes, without waiting for the response.
    *

@@ -4,17 +4,22 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
- * A keyspace whose reads may see a write that is not durable yet. A call that reads in order to
- * write, and then finds nothing to do, must not answer before that write is durable. None of these
- * methods causes a sync unless such a write is pending, and on a cluster none adds a request.
+ * What a layer above a keyspace needs in order to wait for the disk when it must, and no more
+ * often.
  *
- * @param <B> the type of keys, which this package cannot name without a cycle
+ * <p>A read may see a write that is not durable yet. A call that reads in order to write, and then
+ * finds nothing to do, must not answer before that write is durable. No wait causes a sync unless
+ * such a write is pending, and on a cluster none adds a request.
+ *
+ * @param <K> the type of keyspaces, which this package cannot name without a cycle
+ * @param <B> the type of keys
  * @param <E> the type of entries
  */
-public interface DurableReads<B, E> {
+public interface DurableCalls<K, B, E> {
   /** The state of a key in which a call has nothing to write. */
   enum Ends {
     IF_PRESENT,
@@ -75,9 +80,21 @@ public interface DurableReads<B, E> {
     return found;
   }
 
-  /** Returns the keyspace, or null if it is an application's own, whose reads count as durable. */
+  /**
+   * Runs {@code writes} on a view of this keyspace, which only the calling thread may use. They are
+   * durable when this method returns or throws, unless it is the sync that has failed. This serves
+   * calls that cannot use a batch, because they run the application's code between the writes.
+   */
+  <T> T inBulk(Function<K, T> writes);
+
+  /** Returns one of Quoin's keyspaces as it is, and {@link WrappedCalls} for an application's. */
   @SuppressWarnings("unchecked") // Keyspaces implement this only for their own types.
-  static <B, E> @Nullable DurableReads<B, E> of(Object keyspace) {
-    return keyspace instanceof DurableReads<?, ?> own ? (DurableReads<B, E>) own : null;
+  static <K, B, E> DurableCalls<K, B, E> of(
+      K keyspace,
+      BiFunction<K, B, Optional<E>> get,
+      BiFunction<K, Collection<B>, Map<B, E>> getAll) {
+    return keyspace instanceof DurableCalls<?, ?, ?> own
+        ? (DurableCalls<K, B, E>) own
+        : new WrappedCalls<>(keyspace, get, getAll);
   }
 }
