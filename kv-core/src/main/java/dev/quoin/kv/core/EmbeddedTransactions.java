@@ -86,6 +86,18 @@ final class EmbeddedTransactions {
       return new TransactOperation(checks, steps(request.then()), steps(request.otherwise()));
     }
 
+    /** Returns whether a keyspace was dropped since this plan, but none that is written. */
+    boolean hasLostOnlyWhatItReads(Request.Transact request) {
+      return routes.keySet().stream().anyMatch(this::wasDropped)
+          && request.parts().stream()
+              .noneMatch(part -> part.isWrite() && wasDropped(String.valueOf(part.keyspace())));
+    }
+
+    private boolean wasDropped(String name) {
+      int number = Objects.requireNonNull(routes.get(name)).number();
+      return number != KeyspaceDirectory.ABSENT && store.directory.find(number) == null;
+    }
+
     private List<Operation> steps(List<Request> parts) {
       List<Operation> steps = new ArrayList<>();
       for (Request part : parts) {
@@ -124,10 +136,19 @@ final class EmbeddedTransactions {
                   group,
                   deadline,
                   commit -> commit.stageAlone(command, receipt));
-      Result result =
-          plan.absent.isEmpty() ? run.get() : store.directory.whileAbsent(plan.absent, run);
-      if (result != null) {
-        return result;
+      try {
+        Result result =
+            plan.absent.isEmpty() ? run.get() : store.directory.whileAbsent(plan.absent, run);
+        if (result != null) {
+          return result;
+        }
+      } catch (KvException e) {
+        // The next plan has such a keyspace as absent, and the checks decide whether that matters.
+        if (e.code() != ErrorCode.NOT_FOUND
+            || e.outcome() != Outcome.NOT_APPLIED
+            || !plan.hasLostOnlyWhatItReads(request)) {
+          throw e;
+        }
       }
       deadline.check(Outcome.NOT_APPLIED);
     }

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 final class RunningTransaction implements Transaction {
   /** A lone read is not validated at commit, so a pool that cannot linearize it must reject it. */
   private static final ReadOptions LINEARIZABLE = ReadOptions.of(Consistency.LINEARIZABLE);
+
+  /** How often a read begins, if its keyspace is dropped while it runs. */
+  private static final int MAX_READ_ATTEMPTS = 3;
 
   private record EntryId(String keyspace, Bytes key) {}
 
@@ -79,6 +83,8 @@ final class RunningTransaction implements Transaction {
 
   private final EscapedWrites.Reads escapedReads = new EscapedWrites.Reads();
 
+  private long entriesFound;
+
   RunningTransaction(Store store, Clock clock, long readNanos, boolean isFirstAttempt) {
     this.readNanos = readNanos;
     this.isFirstAttempt = isFirstAttempt;
@@ -88,6 +94,11 @@ final class RunningTransaction implements Transaction {
 
   EscapedWrites.Reads escapedReads() {
     return escapedReads;
+  }
+
+  /** Returns the number of entries that the store has returned so far. */
+  long entriesFound() {
+    return entriesFound;
   }
 
   /** See {@link EscapedWrites.Checker}. */
@@ -210,10 +221,7 @@ final class RunningTransaction implements Transaction {
       Optional<Entry> entry = reads.get(id);
       if (entry == null) {
         entry = prefetched.remove(id);
-        entry =
-            entry != null
-                ? entry
-                : forNextRead(keyspace).get(keyspace, key, LINEARIZABLE, readNanos);
+        entry = entry != null ? entry : read(keyspace, key);
         reads.put(id, entry);
       }
       counters.remove(id);
@@ -239,6 +247,32 @@ final class RunningTransaction implements Transaction {
     return store;
   }
 
+  private Optional<Entry> read(String keyspace, Bytes key) {
+    Optional<Entry> found =
+        read(() -> forNextRead(keyspace).get(keyspace, key, LINEARIZABLE, readNanos));
+    entriesFound += found.isPresent() ? 1 : 0;
+    return found;
+  }
+
+  private Map<Bytes, Entry> readAll(Store source, String keyspace, Collection<Bytes> keys) {
+    Map<Bytes, Entry> found = read(() -> source.getAll(keyspace, keys, LINEARIZABLE, readNanos));
+    entriesFound += found.size();
+    return found;
+  }
+
+  /** A read fails if its keyspace is dropped meanwhile. The next finds that keyspace empty. */
+  private static <T> T read(Supplier<T> read) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return read.get();
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.NOT_FOUND || attempt == MAX_READ_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
   /** Returns whether reading an entry takes a request. */
   private boolean isUnknown(EntryId id) {
     return !reads.containsKey(id) && !prefetched.containsKey(id) && dependsOnStore(id);
@@ -249,8 +283,7 @@ final class RunningTransaction implements Transaction {
     EntryId id = new EntryId(keyspace, key);
     EntryId extraId = new EntryId(keyspace, extra);
     if (isUnknown(id) && isUnknown(extraId)) {
-      Map<Bytes, Entry> read =
-          forNextRead(keyspace).getAll(keyspace, List.of(key, extra), LINEARIZABLE, readNanos);
+      Map<Bytes, Entry> read = readAll(forNextRead(keyspace), keyspace, List.of(key, extra));
       reads.put(id, Optional.ofNullable(read.get(key)));
       prefetched.put(extraId, Optional.ofNullable(read.get(extra)));
     }
@@ -265,8 +298,7 @@ final class RunningTransaction implements Transaction {
       }
     }
     if (!unknown.isEmpty()) {
-      Map<Bytes, Entry> read =
-          forNextRead(keyspace).getAll(keyspace, unknown, LINEARIZABLE, readNanos);
+      Map<Bytes, Entry> read = readAll(forNextRead(keyspace), keyspace, unknown);
       unknown.forEach(
           key -> reads.put(new EntryId(keyspace, key), Optional.ofNullable(read.get(key))));
     }
@@ -312,8 +344,11 @@ final class RunningTransaction implements Transaction {
       }
     }
     List<Page> pages =
-        requests.isEmpty() ? List.of() : storeFor(keyspace).scanAll(keyspace, requests, readNanos);
+        requests.isEmpty()
+            ? List.of()
+            : read(() -> storeFor(keyspace).scanAll(keyspace, requests, readNanos));
     for (int i = 0; i < pages.size(); i++) {
+      entriesFound += pages.get(i).entries().size();
       readers.get(i).accept(requests.get(i), pages.get(i));
     }
     return readers;
@@ -324,9 +359,7 @@ final class RunningTransaction implements Transaction {
     List<Bytes> stored =
         keys.stream().filter(key -> dependsOnStore(new EntryId(keyspace, key))).distinct().toList();
     Map<Bytes, Entry> read =
-        stored.isEmpty()
-            ? Map.of()
-            : storeFor(keyspace).getAll(keyspace, stored, LINEARIZABLE, readNanos);
+        stored.isEmpty() ? Map.of() : readAll(storeFor(keyspace), keyspace, stored);
     Map<Bytes, Entry> entries = new LinkedHashMap<>();
     for (Bytes key : keys) {
       Change change = writes.get(new EntryId(keyspace, key));

@@ -33,7 +33,7 @@ final class TransactionHandle extends LockedTransaction implements OpenTransacti
   private final Clock clock;
   private final Duration timeout;
 
-  /** The numbers of the existing keyspaces that were read. Changes only within a call. */
+  /** The numbers of the keyspaces that were read, or 0 if absent. Changes only within a call. */
   private final Map<String, Integer> numbers = new LinkedHashMap<>();
 
   TransactionHandle(TransactionRunner runner, Store store, Clock clock, Duration timeout) {
@@ -50,15 +50,20 @@ final class TransactionHandle extends LockedTransaction implements OpenTransacti
   @Override
   <T> T read(String keyspace, Supplier<T> step) {
     return call(() -> {
-      if (numbers.containsKey(keyspace)) {
-        return step.get();
+      Integer known = numbers.get(keyspace);
+      if (known == null) {
+        Arguments.checkKeyspace(keyspace);
+        IntSupplier asked = store.askKeyspaceNumber(keyspace, Arguments.nanos(timeout));
+        T result = step.get();
+        numbers.put(keyspace, asked.getAsInt());
+        return result;
       }
-      Arguments.checkKeyspace(keyspace);
-      IntSupplier asked = store.askKeyspaceNumber(keyspace, Arguments.nanos(timeout));
+      long foundBefore = transaction.entriesFound();
       T result = step.get();
-      int number = asked.getAsInt();
-      if (number != 0) {
-        numbers.put(keyspace, number);
+      // A check that a key is absent involves no version, so the number matters only for an entry.
+      if (known == 0 && transaction.entriesFound() > foundBefore) {
+        numbers.put(
+            keyspace, store.askKeyspaceNumber(keyspace, Arguments.nanos(timeout)).getAsInt());
       }
       return result;
     });
@@ -107,6 +112,7 @@ final class TransactionHandle extends LockedTransaction implements OpenTransacti
     }
     long began = clock.nanos();
     long nanos = Arguments.nanos(limit);
+    numbers.values().removeIf(number -> number == 0);
     Map<String, IntSupplier> current = new LinkedHashMap<>();
     numbers.keySet().forEach(name -> current.put(name, store.askKeyspaceNumber(name, nanos)));
     current.forEach((name, asked) -> {

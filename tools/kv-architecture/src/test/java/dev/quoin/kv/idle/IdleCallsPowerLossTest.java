@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Kills an {@link IdleCallsProgram}, takes what it had not synced from its files, and checks that
@@ -31,19 +31,20 @@ class IdleCallsPowerLossTest {
   private record Answer(IdleCall idle, String id) {}
 
   @ParameterizedTest
-  @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void noAnswerDependsOnAWriteThatAPowerLossTakes(String engine) throws Exception {
-    run(engine, Seeds.next("power losses"));
+  @CsvSource({"mmap, false", "rocks, false", "lmdb, false", "mmap, true"})
+  void noAnswerDependsOnAWriteThatAPowerLossTakes(String engine, boolean isWrapped)
+      throws Exception {
+    run(engine, Seeds.next("power losses"), isWrapped);
   }
 
   @SeedSearch(seeds = 4)
   void noAnswerIsLostWithManySeeds(long seed) throws Exception {
     for (String engine : List.of("mmap", "rocks", "lmdb")) {
-      run(engine, seed);
+      run(engine, seed, seed % 2 == 0);
     }
   }
 
-  private void run(String engine, long seed) throws Exception {
+  private void run(String engine, long seed, boolean isWrapped) throws Exception {
     assumeTrue(UnsyncedWrites.isPossible(), "this test needs Linux and a C compiler");
     Path round = Files.createTempDirectory(directory, engine);
     Path data = Files.createDirectory(round.resolve("data"));
@@ -52,14 +53,14 @@ class IdleCallsPowerLossTest {
         new ArrayList<>(TestJvm.inheritableFlags().filter(flag -> flag.startsWith("--")).toList());
     flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + round));
     List<String> command = new ArrayList<>(writes.command());
-    command.addAll(TestJvm.command(flags, IdleCallsProgram.class, engine, data, seed));
+    command.addAll(TestJvm.command(flags, IdleCallsProgram.class, engine, data, seed, isWrapped));
 
     List<Answer> answers = runUntilKilled(command, round.resolve("errors"));
     writes.losePower(new SplittableRandom(seed));
 
     assertThat(answers).isNotEmpty();
     try (EmbeddedKv kv = EmbeddedKv.open(data);
-        Layers layers = new Layers(kv, false)) {
+        Layers layers = new Layers(kv, false, false)) {
       assertThat(answers.stream().filter(each -> !each.idle.change.isMade.test(layers, each.id)))
           .as("answers that the power loss has taken back on %s with seed %s", engine, seed)
           .isEmpty();

@@ -28,7 +28,7 @@ final class IdleCallsProgram {
 
   private IdleCallsProgram() {}
 
-  /** Takes the engine, the directory and a seed. */
+  /** Takes the engine, the directory, a seed, and whether to wrap the keyspaces. */
   public static void main(String[] arguments) throws InterruptedException {
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
       System.getLogger("program").log(System.Logger.Level.ERROR, "a call has failed", failure);
@@ -46,7 +46,9 @@ final class IdleCallsProgram {
         new StallingEngine(
             factory.open(Path.of(arguments[1]), Platform.system(), StorageListener.NONE, settings));
     Random random = new Random(Long.parseLong(arguments[2]));
-    Layers layers = new Layers(EmbeddedKv.open(engine), random.nextBoolean());
+    Layers layers =
+        new Layers(
+            EmbeddedKv.open(engine), random.nextBoolean(), Boolean.parseBoolean(arguments[3]));
 
     List<Item> items = new ArrayList<>();
     for (IdleCall idle : IdleCall.values()) {

@@ -17,18 +17,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-@ParameterizedClass(name = "through a client: {0}")
-@ValueSource(booleans = {false, true})
+@ParameterizedClass(name = "through a client: {0}, and a wrapper: {1}")
+@CsvSource({"false, false", "true, false", "false, true", "true, true"})
 @Tag("extended")
 class IdleCallsTest {
   private final boolean usesClient;
+  private final boolean isWrapped;
   private StallingEngine engine;
   private EmbeddedKv store;
   private Layers layers;
 
-  IdleCallsTest(boolean usesClient) {
+  IdleCallsTest(boolean usesClient, boolean isWrapped) {
+    this.isWrapped = isWrapped;
     this.usesClient = usesClient;
   }
 
@@ -36,7 +38,7 @@ class IdleCallsTest {
   void open(@TempDir Path directory) {
     engine = new StallingEngine(MmapEngine.open(MmapOptions.builder(directory).build()));
     store = EmbeddedKv.open(engine);
-    layers = new Layers(store, usesClient);
+    layers = new Layers(store, usesClient, isWrapped);
   }
 
   @AfterEach

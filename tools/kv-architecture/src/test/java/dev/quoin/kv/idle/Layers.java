@@ -39,7 +39,7 @@ final class Layers implements AutoCloseable {
   private final KvClient client;
   private final CacheManager caches;
 
-  Layers(EmbeddedKv store, boolean usesClient) {
+  Layers(EmbeddedKv store, boolean usesClient, boolean isWrapped) {
     String anyPort = "quoin.listeners.main.endpoint = \"127.0.0.1:0\"";
     node =
         Node.builder().store(store).settings(NodeSettings.parse(anyPort, "test", Map.of())).start();
@@ -49,7 +49,8 @@ final class Layers implements AutoCloseable {
             .transport(NettyTransport.client())
             .endpoints(endpoint.toString())
             .build();
-    kv = usesClient ? client : store;
+    Kv own = usesClient ? client : store;
+    kv = isWrapped ? Wrappers.wrap(Kv.class, own) : own;
     records = RecordStore.of(kv, "shop");
     table = records.table("rows", String.class, Codec.utf8());
     queue = records.queue("jobs", Codec.utf8());
