@@ -12,7 +12,6 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
@@ -120,7 +119,7 @@ class ClusterChaosTest {
   }
 
   private Response executeOne(String name, RequestContext context, Request request) {
-    long number = cluster.groupOf(RequestType.keys(request).get(0));
+    long number = cluster.groupOf(request.keys().get(0));
 
     FakeGroup group = groups.get(number);
     String leader = cluster.leaders.get(number);

@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.HashMap;
@@ -43,7 +42,7 @@ final class FakeGroup {
     long minIndex = ReadToken.decode(context.readToken()).index(number);
     long index = random.nextLong(minIndex, latest + 1);
     List<Entry> found =
-        RequestType.keys(read).stream()
+        read.keys().stream()
             .map(key -> history.getOrDefault(key, new TreeMap<>()).floorEntry(index))
             .filter(Objects::nonNull)
             .map(Map.Entry::getValue)

@@ -45,12 +45,16 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotRequests {
   /** Executes a client's request, which fails at once if there is no room for its snapshot. */
   Response execute(RequestContext context, Request request) {
     store.checkOpen();
-    if (request instanceof Request.OpenSnapshot open) {
-      return open(context, open);
-    } else if (request instanceof Request.ReadSnapshot read) {
-      return read(context, SnapshotToken.decode(read.snapshot()), read.read());
-    }
-    Request.CloseSnapshot close = (Request.CloseSnapshot) request;
+    return switch (request) {
+      case Request.OpenSnapshot open -> open(context, open);
+      case Request.ReadSnapshot read ->
+          read(context, SnapshotToken.decode(read.snapshot()), read.read());
+      case Request.CloseSnapshot close -> close(context, close);
+      default -> throw new IllegalArgumentException("not a request for a snapshot: " + request);
+    };
+  }
+
+  private Response close(RequestContext context, Request.CloseSnapshot close) {
     SnapshotQuery.Id id = SnapshotQuery.Id.of(SnapshotToken.of(close), context);
     if (SnapshotToken.isRenewal(close)) {
       store.snapshots.renew(id);

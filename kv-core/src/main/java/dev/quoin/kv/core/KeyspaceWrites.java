@@ -14,7 +14,6 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.storage.Durability;
 import java.util.BitSet;
 import java.util.Collection;
@@ -66,8 +65,7 @@ final class KeyspaceWrites {
   Result execute(
       Request write, @Nullable Receipt receipt, @Nullable SyncGroup group, Deadline deadline) {
     String name = String.valueOf(write.keyspace());
-    if (receipt == null && RequestType.isPlainPut(write)) {
-      Request.Put put = (Request.Put) write;
+    if (receipt == null && write instanceof Request.Put put && put.isPlainPut()) {
       return new Result.Written(
           put(name, put.key(), put.value(), group, deadline.remainingNanos()));
     }

@@ -2,7 +2,6 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
@@ -124,12 +123,39 @@ final class LocalStore implements Store {
           Request.Count _,
           Request.DeleteRange _ ->
           timed(request, nanos);
-      default -> manage(request, nanos);
+      case Request.ListKeyspaces _,
+          Request.GetKeyspace _,
+          Request.CreateKeyspace _,
+          Request.DropKeyspace _,
+          Request.GetCapacity _,
+          Request.SetCapacity _,
+          Request.RaiseLimits _ ->
+          manage(request, nanos);
+      case Request.Watch _,
+          Request.OpenSnapshot _,
+          Request.ReadSnapshot _,
+          Request.CloseSnapshot _,
+          Request.Load _,
+          Request.Revalidate _,
+          Request.Many _,
+          Request.WriteAll _,
+          Request.OpenSession _,
+          Request.Ping _,
+          Request.Describe _,
+          Request.Export _,
+          Request.GetShardMap _,
+          Request.GetOverview _,
+          Request.ListReplicas _,
+          Request.CreatePool _,
+          Request.ChangeNode _,
+          Request.FinishUpgrade _,
+          Request.Administer _ ->
+          throw notExecuted(request);
     };
   }
 
   private Response write(Request write, Deadline deadline) {
-    RequestType verb = RequestType.of(write);
+    RequestType verb = write.type();
     if (metered != null) {
       return metered.execute(verb, () -> commit(write, deadline)).toResponse(write);
     }
@@ -153,9 +179,9 @@ final class LocalStore implements Store {
   private Response timed(Request request, long nanos) {
     long began = store.meters.begin();
     try {
-      return store.meters.end(RequestType.of(request), began, respond(request, nanos));
+      return store.meters.end(request.type(), began, respond(request, nanos));
     } catch (KvException e) {
-      throw store.meters.fail(RequestType.of(request), began, e);
+      throw store.meters.fail(request.type(), began, e);
     }
   }
 
@@ -211,11 +237,12 @@ final class LocalStore implements Store {
         yield Response.Done.INSTANCE;
       }
       case Request.RaiseLimits raise -> new Response.Limited(store.directory.raiseLimits(raise));
-      default ->
-          throw KvException.notApplied(
-              ErrorCode.UNSUPPORTED,
-              RequestType.of(request).label() + " needs a node, but this store is embedded");
+      default -> throw notExecuted(request);
     };
+  }
+
+  private static IllegalArgumentException notExecuted(Request request) {
+    return new IllegalArgumentException("execute does not handle " + request.type().label());
   }
 
   private void checkDroppable(String name, long nanos) {

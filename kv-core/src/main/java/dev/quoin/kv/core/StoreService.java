@@ -92,7 +92,7 @@ public final class StoreService implements AutoCloseable {
    */
   public Response execute(RequestContext context, Request request) {
     store.checkOpen();
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     return switch (request) {
       case Request.Ping _ -> Response.Done.INSTANCE;
       case Request.Describe _ -> new Response.Described(facts());
@@ -219,8 +219,7 @@ public final class StoreService implements AutoCloseable {
   }
 
   static boolean isInSession(RequestContext context, Request write) {
-    return context.session() != RequestContext.NO_SESSION
-        && !RequestType.isReadOnlyTransaction(write);
+    return context.session() != RequestContext.NO_SESSION && !write.isReadOnlyTransaction();
   }
 
   /** Commits a write in a group, or by itself if that is null. */
@@ -255,9 +254,9 @@ public final class StoreService implements AutoCloseable {
   public boolean canSubmit(Request request) {
     return store.syncs.canDefer()
         && request.isWrite()
-        && switch (RequestType.of(request)) {
+        && switch (request.type()) {
           case PUT, UPDATE, DELETE, BATCH, WRITE_ALL, MANY -> true;
-          case TRANSACT -> RequestType.isSmallTransaction(request);
+          case TRANSACT -> request.isSmallTransaction();
           default -> false;
         };
   }
@@ -341,7 +340,7 @@ public final class StoreService implements AutoCloseable {
   }
 
   private static List<Bytes> keysThatEnd(Request read, Response response, @Nullable Ends ends) {
-    List<Bytes> keys = RequestType.keys(read);
+    List<Bytes> keys = read.keys();
     if (ends != null && response instanceof Response.Found found) {
       return ends.with(found.entry() != null) ? keys : List.of();
     } else if (ends != null && response instanceof Response.Entries found) {

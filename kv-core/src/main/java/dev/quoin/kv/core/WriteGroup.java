@@ -10,7 +10,6 @@ import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.session.SessionTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -69,7 +68,7 @@ final class WriteGroup {
    */
   boolean add(RequestContext context, Request request, long nowNanos) {
     if (bytes >= MAX_BYTES
-        || !RequestType.isKeyWrite(request)
+        || !request.isKeyWrite()
         || !keyspace.route().name().equals(request.keyspace())
         || context.remainingNanos(nowNanos) <= 0) {
       return false;

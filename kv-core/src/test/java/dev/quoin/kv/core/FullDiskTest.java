@@ -34,7 +34,6 @@ import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Edit.Lease.Action;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
@@ -223,9 +222,7 @@ class FullDiskTest {
         .flatMap(write ->
             Stream.of(Route.values())
                 .filter(route ->
-                    RequestType.isKeyWrite(write)
-                        || route == Route.ALONE
-                        || route == Route.IN_SESSION)
+                    write.isKeyWrite() || route == Route.ALONE || route == Route.IN_SESSION)
                 .map(route -> Arguments.of(route, write)));
   }
 

@@ -20,7 +20,6 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
@@ -77,8 +76,7 @@ class StoreServiceTest {
       KvException rejected = failureOf(() -> store.execute(request));
       assertThat(rejected.code()).isEqualTo(ErrorCode.UNSUPPORTED);
       assertThat(rejected)
-          .hasMessage(
-              "%s needs a cluster, but this is a standalone node", RequestType.of(request).label());
+          .hasMessage("%s needs a cluster, but this is a standalone node", request.type().label());
     }
   }
 

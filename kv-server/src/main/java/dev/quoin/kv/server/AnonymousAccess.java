@@ -118,7 +118,7 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
 
   @Override
   public void handle(RequestContext context, Request request, Responder responder) {
-    if (isAllowed || RequestType.of(request).scope() == RequestType.Scope.NODE) {
+    if (isAllowed || request.type().scope() == RequestType.Scope.NODE) {
       next.handle(context, request, responder);
     } else if (isRefusing()) {
       responder.fail(KvException.notApplied(ErrorCode.UNAVAILABLE, problem()));
@@ -131,11 +131,11 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
 
   /** Returns whether a request may reach a keyspace that this node's catalog does not have yet. */
   private boolean needsLookup(Request request) {
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     if (type.scope() == RequestType.Scope.PARTS) {
-      return RequestType.parts(request).stream().anyMatch(this::needsLookup);
+      return request.subrequests().stream().anyMatch(this::needsLookup);
     }
-    String keyspace = RequestType.keyspace(request);
+    String keyspace = request.namedKeyspace();
     return keyspace == null ? type == RequestType.EXPORT : !backend.exists(keyspace);
   }
 

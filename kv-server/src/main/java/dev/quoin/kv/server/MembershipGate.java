@@ -39,7 +39,7 @@ final class MembershipGate implements RequestHandler {
   @Override
   public void handle(RequestContext context, Request request, Responder responder) {
     if (isAdmitted()
-        || RequestType.of(request).scope() == RequestType.Scope.NODE
+        || request.type().scope() == RequestType.Scope.NODE
         || (isUnprotected() && isNeededToAdmit(request))) {
       next.handle(context, request, responder);
     } else if (cluster.isDirectoryInDoubt()) {
@@ -75,9 +75,9 @@ final class MembershipGate implements RequestHandler {
   }
 
   private static boolean isNeededToAdmit(Request request) {
-    return switch (RequestType.of(request)) {
-      case GET_SHARD_MAP -> true;
-      case CHANGE_NODE -> ((Request.ChangeNode) request).change() == Request.NodeChange.ADD;
+    return switch (request) {
+      case Request.GetShardMap _ -> true;
+      case Request.ChangeNode node -> node.change() == Request.NodeChange.ADD;
       default -> false;
     };
   }

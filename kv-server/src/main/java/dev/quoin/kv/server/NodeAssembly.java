@@ -17,7 +17,7 @@ import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.server.overview.Overviews;
 import dev.quoin.kv.spi.internal.Internal;
-import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.DecoratingFactory;
@@ -275,7 +275,7 @@ public final class NodeAssembly {
                 backend.cluster()),
             platform);
     closers.add(overviews::close);
-    requests.add(RequestType.GET_OVERVIEW, (context, request, caller) -> overviews.answer(caller));
+    requests.add(Request.GetOverview.class, (context, request, caller) -> overviews.answer(caller));
     return dispatcher;
   }
 
@@ -291,8 +291,8 @@ public final class NodeAssembly {
     AccessControl control = AccessControl.start(next, storage, config.security(), platform, events);
     closers.add(control::close);
     CatalogGuard guard = new CatalogGuard(control, requests.backend(), backend);
-    requests.add(RequestType.TRANSACT, guard::transact);
-    requests.add(RequestType.DROP_KEYSPACE, guard::drop);
+    requests.add(Request.Transact.class, guard::transact);
+    requests.add(Request.DropKeyspace.class, guard::drop);
     facts.add(() -> control.facts(config.name()));
     certificates.add("quoin.security.tokens.jwks", "ca", control.tokenKeysTls());
     return control;

@@ -1,6 +1,5 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
@@ -9,7 +8,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -19,11 +18,11 @@ import java.util.Map;
  */
 final class NodeRequests implements RequestService {
   /** Executes one type of request, under the rules of {@link RequestService#execute}. */
-  interface Handler {
-    void execute(RequestContext context, Request request, Caller caller);
+  interface Handler<R extends Request> {
+    void execute(RequestContext context, R request, Caller caller);
   }
 
-  private final Map<RequestType, Handler> handlers = new EnumMap<>(RequestType.class);
+  private final Map<Class<?>, Handler<Request>> handlers = new HashMap<>();
   private final RequestService backend;
   private final Export export;
   private final Compactions compactions;
@@ -32,9 +31,9 @@ final class NodeRequests implements RequestService {
     this.backend = backend.requests(facts::describe);
     this.export = backend.export();
     this.compactions = compactions;
-    handlers.put(RequestType.EXPORT, this::export);
-    handlers.put(RequestType.ADMINISTER, this::administer);
-    handlers.put(RequestType.DROP_KEYSPACE, new DropGuard(this.backend)::drop);
+    add(Request.Export.class, this::export);
+    add(Request.Administer.class, this::administer);
+    add(Request.DropKeyspace.class, new DropGuard(this.backend)::drop);
   }
 
   /** Returns the backend, for requests that no handler should see. */
@@ -43,13 +42,14 @@ final class NodeRequests implements RequestService {
   }
 
   /** Adds or replaces a handler. Must be called before the first request. */
-  void add(RequestType type, Handler handler) {
-    handlers.put(type, handler);
+  <R extends Request> void add(Class<R> kind, Handler<R> handler) {
+    handlers.put(
+        kind, (context, request, caller) -> handler.execute(context, kind.cast(request), caller));
   }
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    Handler handler = handlers.get(RequestType.of(request));
+    Handler<Request> handler = handlers.get(request.getClass());
     if (handler == null) {
       backend.execute(context, request, caller);
     } else {
@@ -57,13 +57,12 @@ final class NodeRequests implements RequestService {
     }
   }
 
-  private void export(RequestContext context, Request request, Caller caller) {
-    Bytes call = ((Request.Export) request).call();
-    caller.answer(new Response.Exported(RemoteExport.serve(export, call)));
+  private void export(RequestContext context, Request.Export request, Caller caller) {
+    caller.answer(new Response.Exported(RemoteExport.serve(export, request.call())));
   }
 
-  private void administer(RequestContext context, Request request, Caller caller) {
-    if (((Request.Administer) request).action() == Request.Action.COMPACT) {
+  private void administer(RequestContext context, Request.Administer request, Caller caller) {
+    if (request.action() == Request.Action.COMPACT) {
       compactions.start();
       caller.answer(Response.Done.INSTANCE);
     } else {

@@ -5,7 +5,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.access.ForwardingResponder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.trace.RequestSpan;
 import dev.quoin.kv.spi.trace.Span;
@@ -57,8 +56,7 @@ final class TracedRequests implements RequestHandler {
 
   private static boolean isTraced(RequestContext context, Request request, Responder responder) {
     // Monitoring polls the node constantly, so only data requests start a trace.
-    return context.trace() != null
-        || (responder.beginsTrace() && RequestType.of(request).accessesEntries());
+    return context.trace() != null || (responder.beginsTrace() && request.type().accessesEntries());
   }
 
   private Arrival tracedIfNeeded(Arrival arrival) {

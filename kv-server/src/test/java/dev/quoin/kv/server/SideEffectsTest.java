@@ -110,7 +110,7 @@ final class SideEffectsTest {
                 .flatMap(target -> target.of(type, snapshot).stream())
                 .distinct()
                 .toList();
-        assertThat(samples).map(RequestType::of).containsOnly(type);
+        assertThat(samples).map(Request::type).containsOnly(type);
         for (Request request : samples) {
           for (Delivery delivery : deliveries) {
             check(user, request, delivery);
@@ -239,7 +239,7 @@ final class SideEffectsTest {
     List<Response> responses =
         response instanceof Response.Many many ? many.responses() : List.of(response);
     List<Request> requests =
-        response instanceof Response.Many ? RequestType.parts(request) : List.of(request);
+        response instanceof Response.Many ? request.subrequests() : List.of(request);
     assertThat(responses).hasSameSizeAs(requests);
     Set<Object> expected = new HashSet<>();
     for (int i = 0; i < requests.size(); i++) {
@@ -266,8 +266,8 @@ final class SideEffectsTest {
   }
 
   private static boolean writes(Request request) {
-    return RequestType.of(request).scope() == RequestType.Scope.PARTS
-        ? RequestType.parts(request).stream().anyMatch(Request::isWrite)
+    return request.type().scope() == RequestType.Scope.PARTS
+        ? request.subrequests().stream().anyMatch(Request::isWrite)
         : request.isWrite() && !(request instanceof Request.OpenSession);
   }
 

@@ -45,13 +45,13 @@ final class CallResults implements CallObserver {
 
   /** Invalidates the keys that a request or its parts may have changed or read. */
   private void invalidate(Request request) {
-    RequestType.parts(request).forEach(this::invalidate);
-    RequestType type = RequestType.of(request);
+    request.subrequests().forEach(this::invalidate);
+    RequestType type = request.type();
     if (type.scope() == RequestType.Scope.PARTS
-        || !slots.keyspace().equals(RequestType.keyspace(request))) {
+        || !slots.keyspace().equals(request.namedKeyspace())) {
       return;
     }
-    RequestType.keys(request).forEach(slots::invalidate);
+    request.keys().forEach(slots::invalidate);
     if (type == RequestType.DELETE_RANGE || type == RequestType.DROP_KEYSPACE) {
       slots.invalidate(Objects.requireNonNullElse(request.range(), KeyRange.all()));
     }

@@ -9,7 +9,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,14 +118,14 @@ class RecordCostTest {
       assertThat(requestsOf(app, get))
           .as("a reader does not fetch the list of indexes")
           .singleElement()
-          .satisfies(read -> assertThat(RequestType.keys(read)).hasSize(1));
+          .satisfies(read -> assertThat(read.keys()).hasSize(1));
       getAndPut.run();
       assertThat(requestsOf(app, getAndPut)).hasSize(2);
       assertThat(requestsOf(app, get)).hasSize(1);
       assertThat(requestsOf(app, get))
           .as("a write lets only one read fetch the list")
           .singleElement()
-          .satisfies(read -> assertThat(RequestType.keys(read)).hasSize(1));
+          .satisfies(read -> assertThat(read.keys()).hasSize(1));
     }
   }
 

@@ -7,7 +7,6 @@ import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.WaitingCalls;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,9 +128,9 @@ final class WriteOrder {
     if (keyspace != null && write.range() != null) {
       targets.add(new Target(keyspace, null, writer));
     } else if (keyspace != null) {
-      RequestType.keys(write).forEach(key -> targets.add(new Target(keyspace, key, writer)));
+      write.keys().forEach(key -> targets.add(new Target(keyspace, key, writer)));
     }
-    for (Request part : RequestType.parts(write)) {
+    for (Request part : write.subrequests()) {
       if (part.isWrite()) {
         targets.addAll(targets(part, writer));
       }

@@ -9,7 +9,6 @@ import dev.quoin.kv.internal.call.WorkStart;
 import dev.quoin.kv.internal.concurrent.InsertionOrderedSet;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -94,8 +93,8 @@ public final class Bulkhead implements Interceptor {
     }
     if (Renewals.isRenewal(request)
         || (queuesAll
-            && (RequestType.isOfLease(request)
-                || RequestType.of(request).isLongPoll()
+            && (request.isOfLease()
+                || request.type().isLongPoll()
                 || request instanceof Request.CloseSnapshot))) {
       common.take();
       return dispatch(common, next, context, request, reply);
@@ -121,9 +120,7 @@ public final class Bulkhead implements Interceptor {
     List<Admitted> stuck =
         calls.stream()
             .filter(call ->
-                !call.shed
-                    && !RequestType.of(call.request).isLongPoll()
-                    && lacksLeader.test(call.request))
+                !call.shed && !call.request.type().isLongPoll() && lacksLeader.test(call.request))
             .limit(Math.max(1, options.maxCalls() / 8))
             .toList();
     mayShed = !stuck.isEmpty();
@@ -179,7 +176,7 @@ public final class Bulkhead implements Interceptor {
     }
     scheduleCheck();
     call.attach(call.nextStage(), chain.call(context, request, call));
-    if (RequestType.of(request).isLongPoll()) {
+    if (request.type().isLongPoll()) {
       // A long poll is idle most of the time, so it does not count against the limit.
       call.releaseSlot();
     }

@@ -14,7 +14,6 @@ import dev.quoin.kv.internal.call.WriteResults;
 import dev.quoin.kv.internal.concurrent.Callbacks;
 import dev.quoin.kv.internal.wire.ResponseSize;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.List;
@@ -106,7 +105,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** Counts the call until it ends and returns null, or returns why it must not start. */
   @Nullable KvException admit(AcceptedCalls calls, Request request) {
     long bytes =
-        callbacks == Calls.DIRECT || RequestType.isOfLease(request)
+        callbacks == Calls.DIRECT || request.isOfLease()
             ? AcceptedCalls.EXEMPT
             : AcceptedCalls.bytesOf(request);
     List<Bytes> values = bytes == AcceptedCalls.EXEMPT ? List.of() : SharedValues.of(request);
@@ -117,7 +116,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
       acceptedBytes = bytes;
       acceptedValues = values;
     }
-    if (RequestType.of(request).isLongPoll()) {
+    if (request.type().isLongPoll()) {
       // Closing the client must not wait for the next change.
       finish();
     }

@@ -9,7 +9,6 @@ import dev.quoin.kv.internal.store.CallObserver;
 import dev.quoin.kv.internal.store.Decoder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -145,7 +144,7 @@ public final class Calls {
     if (callbacks != DIRECT
         && listener != ClientListener.NONE
         && chain == first
-        && !RequestType.of(request).isLongPoll()) {
+        && !request.type().isLongPoll()) {
       future.reportTo(new CallReport(listener, request, clock));
     }
     boolean mayHandOver = callbacks == DIRECT && Thread.currentThread().isVirtual();

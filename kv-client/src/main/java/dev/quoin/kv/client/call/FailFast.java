@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ public final class FailFast implements Interceptor {
           @Override
           public void failed(KvException failure) {
             // A long poll may have spent its time waiting for changes.
-            if (failure.code().isRetryable() && !RequestType.of(request).isLongPoll()) {
+            if (failure.code().isRetryable() && !request.type().isLongPoll()) {
               recordIfTimedOut(context, request, timeoutNanos);
             }
             super.failed(failure);

@@ -57,12 +57,23 @@ public final class FirstUse implements Interceptor {
           .orElse(null);
     }
     String name =
-        switch (request) {
-          case Request.SetCapacity capacity -> capacity.name();
-          case Request.RaiseLimits raise -> raise.name();
-          default -> request.keyspace();
-        };
+        request instanceof Request.AboutKeyspace about && createsKeyspace(about)
+            ? about.name()
+            : request.keyspace();
     return name != null && pending.contains(name) ? name : null;
+  }
+
+  /** Returns whether a request would create its keyspace with the default route. */
+  private static boolean createsKeyspace(Request.AboutKeyspace request) {
+    return switch (request) {
+      case Request.SetCapacity _, Request.RaiseLimits _ -> true;
+      case Request.CreateKeyspace _,
+          Request.DropKeyspace _,
+          Request.GetKeyspace _,
+          Request.GetCapacity _,
+          Request.Revalidate _ ->
+          false;
+    };
   }
 
   /** Looks for a keyspace, creates it if it is missing, and then sends the caller's request. */

@@ -22,7 +22,7 @@ public final class Renewals {
     } else if (request instanceof Request.CloseSnapshot close) {
       return SnapshotToken.isRenewal(close);
     }
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     // After each renewal, a lease reads the entries of its locks.
     return type == RequestType.REVALIDATE
         || (type == RequestType.GET_ALL && Leases.KEYSPACE.equals(request.keyspace()));

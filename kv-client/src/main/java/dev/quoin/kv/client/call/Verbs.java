@@ -2,14 +2,13 @@ package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.client.Verb;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 
 /** Maps each request to the {@link Verb} that listeners see. */
 public final class Verbs {
   private Verbs() {}
 
   public static Verb of(Request request) {
-    return switch (RequestType.of(request)) {
+    return switch (request.type()) {
       case PING, GET_OVERVIEW -> Verb.PING;
       case LIST_KEYSPACES -> Verb.KEYSPACES;
       case GET_SHARD_MAP -> Verb.SHARD_MAP;

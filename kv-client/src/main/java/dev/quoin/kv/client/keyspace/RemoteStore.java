@@ -139,7 +139,7 @@ public final class RemoteStore implements Store {
           nanos,
           request,
           result);
-    } else if (RequestType.of(request).scope() == RequestType.Scope.KEY) {
+    } else if (request.type().scope() == RequestType.Scope.KEY) {
       try {
         Arguments.checkKey(
             String.valueOf(request.keyspace()), Objects.requireNonNull(request.key(), "key"));

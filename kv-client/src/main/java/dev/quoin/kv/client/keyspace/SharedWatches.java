@@ -11,7 +11,6 @@ import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.internal.watch.WatchToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -56,9 +55,9 @@ public final class SharedWatches implements Interceptor {
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
-    Request.Watch watch =
-        RequestType.of(request) == RequestType.WATCH ? (Request.Watch) request : null;
-    if (watch == null || watch.waitMillis() <= MAX_REJOIN_MILLIS || watch.token().isEmpty()) {
+    if (!(request instanceof Request.Watch watch)
+        || watch.waitMillis() <= MAX_REJOIN_MILLIS
+        || watch.token().isEmpty()) {
       return next.call(context, request, reply);
     }
     WatchToken token;

@@ -490,7 +490,7 @@ final class Pool implements Interceptor {
   }
 
   private static boolean isForAnyNode(Request request) {
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     return type == RequestType.PING || type.scope() != RequestType.Scope.NODE;
   }
 

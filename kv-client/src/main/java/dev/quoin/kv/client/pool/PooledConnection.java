@@ -10,7 +10,6 @@ import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.AnswerListener;
@@ -105,7 +104,7 @@ final class PooledConnection {
 
   /** Sends a call in a reserved slot. */
   Pending call(RequestContext context, Request request, Reply reply) {
-    boolean isLongPoll = RequestType.of(request).isLongPoll();
+    boolean isLongPoll = request.type().isLongPoll();
     ActiveCall call = new ActiveCall(context, request, reply, !isLongPoll);
     reply.sent();
     call.attachCall(0, connection.call(context, request, call));

@@ -60,7 +60,7 @@ public final class EventualCalls implements Interceptor {
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     String keyspace = request.keyspace();
     if (keyspace == null || type == RequestType.TRANSACT || maps.isStandalone()) {
       return strict.call(context, request, reply);
@@ -97,7 +97,7 @@ public final class EventualCalls implements Interceptor {
    * deletions itself, so a duplicate could undo a write made in between.
    */
   private static boolean isSentOnce(Request request) {
-    return Retry.isStrong(request) || RequestType.of(request) == RequestType.DELETE_RANGE;
+    return Retry.isStrong(request) || request.type() == RequestType.DELETE_RANGE;
   }
 
   /**
@@ -242,12 +242,11 @@ public final class EventualCalls implements Interceptor {
       if (!isRestamped && copies.get() == 1) {
         isRestamped = true;
         // A batch has already stored the keys that had no newer write.
-        reply =
-            RequestType.of(request) == RequestType.BATCH ? reply.after(Outcome.IN_DOUBT) : reply;
+        reply = request.type() == RequestType.BATCH ? reply.after(Outcome.IN_DOUBT) : reply;
         send();
       } else {
         reply.answered(
-            RequestType.of(request) == RequestType.DELETE
+            request.type() == RequestType.DELETE
                 ? new Response.Counted(0)
                 : new Response.Written(new Version(stamp, 0)));
       }

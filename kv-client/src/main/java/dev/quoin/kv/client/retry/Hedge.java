@@ -39,7 +39,7 @@ public final class Hedge implements Interceptor {
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
-    if (!HEDGED.contains(RequestType.of(request))) {
+    if (!HEDGED.contains(request.type())) {
       return router.call(context, request, reply);
     }
     Node first = router.choose(request, null);

@@ -21,7 +21,6 @@ import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -90,7 +89,7 @@ public final class Retry implements Interceptor {
    * retrying one could undo a later write.
    */
   static boolean isStrong(Request request) {
-    return RequestType.acknowledgement(request) == Acknowledgement.STRONG;
+    return request.acknowledgement() == Acknowledgement.STRONG;
   }
 
   /** A call across all its attempts. At any time it is in one attempt or one backoff delay. */

@@ -6,7 +6,6 @@ import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -196,6 +195,6 @@ final class RoutingTable {
         && transact.checks().get(0) instanceof Check.RangeUnchanged first) {
       return route.of(first.range());
     }
-    return route.of(RequestType.keys(request));
+    return route.of(request.keys());
   }
 }

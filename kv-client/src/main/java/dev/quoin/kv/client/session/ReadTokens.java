@@ -127,8 +127,7 @@ public final class ReadTokens {
               List.of(group),
               other -> other == group || (other > group && !mapped.contains(other)));
     }
-    boolean returnsVersion =
-        RequestType.of(request) == RequestType.BATCH || RequestType.isPlainPut(request);
+    boolean returnsVersion = request.type() == RequestType.BATCH || request.isPlainPut();
     return returnsVersion ? null : NOTHING;
   }
 

@@ -28,7 +28,6 @@ import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +103,7 @@ class BatcherTest {
   private static List<Bytes> keys(ScriptedCall call) {
     return call.request instanceof Request.WriteAll all
         ? all.writes().stream().map(Request::key).toList()
-        : RequestType.keys(call.request);
+        : call.request.keys();
   }
 
   private List<List<Bytes>> sentKeys() {

@@ -102,7 +102,7 @@ public final class ClusterRequests implements RequestService {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     if (request instanceof Request.Describe describe) {
       caller.answer(
           new Response.Described(
@@ -137,16 +137,11 @@ public final class ClusterRequests implements RequestService {
    * sizes, since this node may have missed a raise of the limits.
    */
   private void start(RoutingContext routing, Request request, Receiver receiver) {
-    RequestType type = RequestType.of(request);
-    if (type == RequestType.MANY) {
-      Burst.run(() -> many(routing, (Request.Many) request, receiver));
+    if (request instanceof Request.Many many) {
+      Burst.run(() -> many(routing, many, receiver));
       return;
     }
-    boolean mayNeedFeature =
-        type.accessesEntries()
-            || type == RequestType.CREATE_KEYSPACE
-            || type == RequestType.DROP_KEYSPACE;
-    Feature missing = mayNeedFeature ? shards.missingFeature(request) : null;
+    Feature missing = isCheckedAtStart(request.type()) ? shards.missingFeature(request) : null;
     if (missing == null && !isOversized(routing, request)) {
       dispatch(routing, request, receiver);
     } else {
@@ -201,7 +196,7 @@ public final class ClusterRequests implements RequestService {
     @Override
     public void fail(Throwable failure) {
       boolean namesKeyspaces =
-          RequestType.of(request).accessesEntries() || request instanceof Request.OpenSnapshot;
+          request.type().accessesEntries() || request instanceof Request.OpenSnapshot;
       if (namesKeyspaces && Drops.mayBeOfDrop(failure)) {
         receiver.after(
             requests.drops.reroute(routing, failure),
@@ -210,6 +205,19 @@ public final class ClusterRequests implements RequestService {
         receiver.fail(failure);
       }
     }
+  }
+
+  /** The other requests need no feature, or check it where they are executed. */
+  private static boolean isCheckedAtStart(RequestType type) {
+    return switch (type) {
+      case GET, GET_ALL, GET_EXPIRY, LOAD, SCAN, COUNT, WATCH, READ_SNAPSHOT -> true;
+      case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, WRITE_ALL, MANY, TRANSACT -> true;
+      case CREATE_KEYSPACE, DROP_KEYSPACE -> true;
+      case LIST_KEYSPACES, GET_KEYSPACE, GET_CAPACITY, SET_CAPACITY, RAISE_LIMITS -> false;
+      case OPEN_SESSION, OPEN_SNAPSHOT, CLOSE_SNAPSHOT, REVALIDATE, EXPORT -> false;
+      case PING, DESCRIBE, GET_SHARD_MAP, LIST_REPLICAS, GET_OVERVIEW -> false;
+      case CREATE_POOL, CHANGE_NODE, FINISH_UPGRADE, ADMINISTER -> false;
+    };
   }
 
   private void dispatch(RoutingContext routing, Request request, Receiver caller) {
@@ -227,7 +235,7 @@ public final class ClusterRequests implements RequestService {
 
   private void dispatchOnce(RoutingContext routing, Request request, Receiver receiver) {
     try {
-      switch (RequestType.of(request)) {
+      switch (request.type()) {
         case PUT, UPDATE, DELETE, BATCH, WRITE_ALL -> writes.start(routing, request, receiver);
         default ->
             receiver.await(
@@ -294,7 +302,7 @@ public final class ClusterRequests implements RequestService {
     if (moved != null) {
       return CompletableFuture.completedFuture(moved);
     }
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     // Watches and transactions look up unknown keyspaces themselves.
     if (type != RequestType.WATCH
         && type != RequestType.TRANSACT
@@ -461,7 +469,7 @@ public final class ClusterRequests implements RequestService {
       RoutingContext routing, Request.Transact transact, long group) {
     ShardMap.Shard shard = new ShardMap.Shard(group, List.of(), null);
     TransactOperation operation = TransactionPlan.ofOneGroup(routing, transact, group);
-    if (!RequestType.isReadOnlyTransaction(transact)) {
+    if (!transact.isReadOnlyTransaction()) {
       return shards.writeOne(routing, shard, transact, operation);
     }
     return shards

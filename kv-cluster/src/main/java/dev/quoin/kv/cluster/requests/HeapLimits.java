@@ -25,7 +25,7 @@ record HeapLimits(long heapBytes) {
 
   /** Throws TOO_LARGE if a request has too many keys, or writes too many bytes. */
   void check(Request request, CatalogState state) {
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     // Each step of a transaction also has a result, which passes through the log.
     int heapPerKey = type == RequestType.TRANSACT ? 2 * HEAP_PER_KEY : HEAP_PER_KEY;
     RequestKeys.check(RequestKeys.count(request), heapBytes / heapPerKey);

@@ -117,7 +117,7 @@ record KeyWrites(Shards shards, UnknownKeyspaces unknown) {
      */
     private Operation operationAt(ShardMap map, ShardMap.Shard location) {
       if (operation instanceof WriteAllOperation all) {
-        for (Request part : ((Request.WriteAll) request).writes()) {
+        for (Request part : request.subrequests()) {
           if (map.shard(keyspace, Objects.requireNonNull(part.key())).group() != location.group()) {
             return all.without(write -> true);
           }

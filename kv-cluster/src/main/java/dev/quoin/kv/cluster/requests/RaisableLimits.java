@@ -6,7 +6,6 @@ import dev.quoin.kv.SizeLimits;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
@@ -41,7 +40,7 @@ final class RaisableLimits {
   }
 
   private static boolean hasExcessKey(ShardMap map, String name, Request request) {
-    for (Bytes key : RequestType.keys(request)) {
+    for (Bytes key : request.keys()) {
       if (exceeds(map, name, key, 0)) {
         return true;
       }
@@ -50,7 +49,7 @@ final class RaisableLimits {
   }
 
   private static boolean hasExcessPart(ShardMap map, Request request) {
-    for (Request part : RequestType.parts(request)) {
+    for (Request part : request.subrequests()) {
       if (areExceeded(map, part)) {
         return true;
       }

@@ -27,7 +27,6 @@ import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ReadToken;
@@ -183,7 +182,7 @@ final class Shards {
     Shard shard = stamp == RequestContext.NO_STAMP ? target : target.stamped(stamp);
     Submission submission = routing.submission(command);
     CompletableFuture<Applied> applying =
-        RequestType.acknowledgement(request) == Acknowledgement.STRONG
+        request.acknowledgement() == Acknowledgement.STRONG
             ? shard.submitStrongly(submission, routing.deadlineNanos())
             : shard.submit(submission, routing.deadlineNanos());
     return applying.thenApply(applied ->

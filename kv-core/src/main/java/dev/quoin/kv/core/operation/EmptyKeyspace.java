@@ -3,7 +3,6 @@ package dev.quoin.kv.core.operation;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 
 /** The results of requests on a keyspace that does not exist. */
@@ -24,7 +23,7 @@ public final class EmptyKeyspace {
   }
 
   private static void checkKeys(Request request, int keyLimitBytes) {
-    for (Bytes key : RequestType.keys(request)) {
+    for (Bytes key : request.keys()) {
       Arguments.checkKey(String.valueOf(request.keyspace()), key, keyLimitBytes);
     }
   }

@@ -8,7 +8,6 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.List;
@@ -51,7 +50,7 @@ public sealed interface Query
    * @throws KvException INVALID_ARGUMENT or TOO_LARGE if the keyspace rejects a key
    */
   static Query of(KeyspaceRoute keyspace, Request read) {
-    for (Bytes key : RequestType.keys(read)) {
+    for (Bytes key : read.keys()) {
       KeyspaceLimits.checkKey(keyspace, key);
     }
     return of(keyspace.number(), read);

@@ -2,7 +2,6 @@ package dev.quoin.kv.internal.call;
 
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -50,16 +49,16 @@ public final class PostponedReads {
 
   /** Returns whether a request is a read that returns values, and so may be postponed. */
   public static boolean appliesTo(Request request) {
-    return switch (RequestType.of(request)) {
+    return switch (request.type()) {
       case GET, GET_ALL, LOAD, SCAN, WATCH, READ_SNAPSHOT, MANY -> !request.isWrite();
-      case TRANSACT -> RequestType.isReadOnlyTransaction(request);
+      case TRANSACT -> request.isReadOnlyTransaction();
       default -> false;
     };
   }
 
   /** Returns the room for a large response, or null if the request must never be postponed. */
   public @Nullable Read newRead(Request request) {
-    return appliesTo(request) && !RequestType.isOfLease(request) ? new Read() : null;
+    return appliesTo(request) && !request.isOfLease() ? new Read() : null;
   }
 
   /**

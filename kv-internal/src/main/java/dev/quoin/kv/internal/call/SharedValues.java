@@ -3,7 +3,6 @@ package dev.quoin.kv.internal.call;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -36,7 +35,7 @@ public final class SharedValues {
         values.addAll(write instanceof Batch.Put put ? of(put.value()) : List.of());
       }
     }
-    RequestType.parts(request).forEach(part -> values.addAll(of(part)));
+    request.subrequests().forEach(part -> values.addAll(of(part)));
     return values;
   }
 

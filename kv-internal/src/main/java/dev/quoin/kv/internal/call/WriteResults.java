@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.TransactionLimits;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -94,11 +93,11 @@ public final class WriteResults {
     }
     boolean reads = false;
     boolean writes = false;
-    for (Request part : RequestType.parts(request)) {
+    for (Request part : request.subrequests()) {
       reads |= !part.isWrite();
       writes |= part.isWrite();
     }
-    return reads && writes && !RequestType.isOfLease(request);
+    return reads && writes && !request.isOfLease();
   }
 
   /** Returns the room for one write, which holds no bytes yet. */

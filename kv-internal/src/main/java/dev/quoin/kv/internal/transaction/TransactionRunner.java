@@ -17,7 +17,6 @@ import dev.quoin.kv.internal.store.Store;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -172,7 +171,7 @@ public final class TransactionRunner {
       return null;
     }
     Request.Transact commit = transaction.end();
-    if (earlier != null && nanos < marginNanos && !RequestType.isReadOnlyTransaction(commit)) {
+    if (earlier != null && nanos < marginNanos && !commit.isReadOnlyTransaction()) {
       throw conflictTimeout(earlier, null);
     }
     try {

@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 
 /**
  * Limits the number of keys in one request by the node's heap. A key can take a few bytes in a
@@ -27,7 +26,7 @@ public final class RequestKeys {
     return switch (request) {
       case Request.GetAll getAll -> getAll.keys().size();
       case Request.Batch batch -> batch.batch().writes().size();
-      case Request.Many _, Request.WriteAll _ -> RequestType.parts(request).size();
+      case Request.Many _, Request.WriteAll _ -> request.subrequests().size();
       case Request.OpenSnapshot open -> open.parts().size();
       case Request.Revalidate revalidate -> revalidate.ranges().size();
       case Request.ReadSnapshot read -> count(read.read());

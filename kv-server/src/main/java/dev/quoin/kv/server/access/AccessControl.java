@@ -206,7 +206,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   @SuppressWarnings("ReferenceEquality") // Only an audited call has another responder.
   private @Nullable Arrival admitted(Arrival arrival) {
     Request request = arrival.request();
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     Responder responder = arrival.responder();
     Identity who = responder.identity();
     Rights rights = rights(who);

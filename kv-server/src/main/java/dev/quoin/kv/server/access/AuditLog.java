@@ -109,9 +109,9 @@ final class AuditLog implements AutoCloseable {
   }
 
   private boolean isAudited(Request request) {
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     return switch (type.scope()) {
-      case PARTS -> RequestType.parts(request).stream().anyMatch(this::isAudited);
+      case PARTS -> request.subrequests().stream().anyMatch(this::isAudited);
       case KEY, KEYS, RANGE -> request.isWrite() || reads;
       case NODE, STORE ->
           type == RequestType.EXPORT
@@ -147,7 +147,7 @@ final class AuditLog implements AutoCloseable {
     }
     switch (request) {
       case Request.Many _, Request.WriteAll _ -> {
-        List<Request> parts = RequestType.parts(request);
+        List<Request> parts = request.subrequests();
         Origin partOrigin = origin;
         for (int i = 0; i < parts.size(); i++) {
           Response partResponse =
@@ -172,7 +172,7 @@ final class AuditLog implements AutoCloseable {
                 write(fields, response);
               });
       default -> {
-        Map<String, Object> fields = commonFields(request, RequestType.keyspace(request), origin);
+        Map<String, Object> fields = commonFields(request, request.namedKeyspace(), origin);
         addKeys(request, fields);
         write(fields, response);
       }
@@ -195,7 +195,7 @@ final class AuditLog implements AutoCloseable {
                 + origin.sequence
                 + origin.part;
     Map<String, Object> fields = commonFields(origin.who, origin.client, call);
-    fields.put("what", RequestType.of(request).label());
+    fields.put("what", request.type().label());
     if (keyspace != null) {
       fields.put("keyspace", keyspace);
     }
@@ -242,31 +242,65 @@ final class AuditLog implements AutoCloseable {
   }
 
   private static void addKeys(Request request, Map<String, Object> fields) {
-    Bytes key = request.key();
-    KeyRange range = request.range();
-    RequestType type = RequestType.of(request);
-    if (type == RequestType.CREATE_POOL) {
-      fields.put("pool", ((Request.CreatePool) request).name());
-    } else if (type == RequestType.ADMINISTER) {
-      Request.Administer command = (Request.Administer) request;
-      fields.put("action", command.action().name().toLowerCase(Locale.ROOT));
-      fields.put("target", command.target());
-      fields.put("number", Long.toString(command.number()));
-    } else if (type == RequestType.SET_CAPACITY) {
-      Capacity capacity = ((Request.SetCapacity) request).capacity();
-      fields.put("entries", Long.toString(capacity.entries()));
-      fields.put("bytes", Long.toString(capacity.bytes()));
-    } else if (request instanceof Request.RaiseLimits raise) {
-      fields.put("keyBytes", Integer.toString(raise.keyBytes()));
-      fields.put("valueBytes", Integer.toString(raise.valueBytes()));
-    } else if (type == RequestType.CHANGE_NODE) {
-      fields.put("action", ((Request.ChangeNode) request).change().name().toLowerCase(Locale.ROOT));
-      fields.put("node", ((Request.ChangeNode) request).node());
-    } else if (type.scope() == RequestType.Scope.KEYS) {
+    switch (request) {
+      case Request.CreatePool pool -> fields.put("pool", pool.name());
+      case Request.Administer command -> {
+        fields.put("action", command.action().name().toLowerCase(Locale.ROOT));
+        fields.put("target", command.target());
+        fields.put("number", Long.toString(command.number()));
+      }
+      case Request.SetCapacity(_, Capacity capacity) -> {
+        fields.put("entries", Long.toString(capacity.entries()));
+        fields.put("bytes", Long.toString(capacity.bytes()));
+      }
+      case Request.RaiseLimits raise -> {
+        fields.put("keyBytes", Integer.toString(raise.keyBytes()));
+        fields.put("valueBytes", Integer.toString(raise.valueBytes()));
+      }
+      case Request.ChangeNode node -> {
+        fields.put("action", node.change().name().toLowerCase(Locale.ROOT));
+        fields.put("node", node.node());
+      }
       // A getAll may be the gets of many callers, none of which may go unrecorded.
-      int shown = type == RequestType.GET_ALL ? Request.WriteAll.MAX_WRITES : SHOWN_KEYS;
-      addKeys(RequestType.keys(request), shown, fields);
-    } else if (key != null) {
+      case Request.GetAll all -> addKeys(all.keys(), Request.WriteAll.MAX_WRITES, fields);
+      case Request.Batch batch -> addKeys(batch.keys(), SHOWN_KEYS, fields);
+      case Request.Get _,
+          Request.GetExpiry _,
+          Request.Load _,
+          Request.Put _,
+          Request.Update _,
+          Request.Delete _,
+          Request.Scan _,
+          Request.Count _,
+          Request.Watch _,
+          Request.DeleteRange _,
+          Request.WriteAll _,
+          Request.Transact _ ->
+          addKeyOrRange(request.key(), request.range(), fields);
+      case Request.CreateKeyspace _,
+          Request.DropKeyspace _,
+          Request.GetKeyspace _,
+          Request.GetCapacity _,
+          Request.Revalidate _,
+          Request.ListKeyspaces _,
+          Request.OpenSnapshot _,
+          Request.ReadSnapshot _,
+          Request.CloseSnapshot _,
+          Request.Many _,
+          Request.OpenSession _,
+          Request.Export _,
+          Request.FinishUpgrade _,
+          Request.Ping _,
+          Request.Describe _,
+          Request.GetShardMap _,
+          Request.GetOverview _,
+          Request.ListReplicas _ -> {}
+    }
+  }
+
+  private static void addKeyOrRange(
+      @Nullable Bytes key, @Nullable KeyRange range, Map<String, Object> fields) {
+    if (key != null) {
       fields.put("key", text(key));
     } else if (range != null) {
       fields.put("from", range.from() == null ? "" : text(range.from()));

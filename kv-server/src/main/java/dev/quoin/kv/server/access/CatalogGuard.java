@@ -38,8 +38,9 @@ public final class CatalogGuard {
   }
 
   /** Drops a keyspace. Only a user who may lift its quota may drop one that has a quota. */
-  public void drop(RequestContext context, Request request, RequestService.Caller caller) {
-    String name = ((Request.DropKeyspace) request).name();
+  public void drop(
+      RequestContext context, Request.DropKeyspace request, RequestService.Caller caller) {
+    String name = request.name();
     if (rights(caller).isAdministrator()) {
       drops.drop(context, request, caller);
       return;
@@ -58,11 +59,11 @@ public final class CatalogGuard {
   }
 
   /** Executes a transaction without creating a keyspace that the user may only read. */
-  public void transact(RequestContext context, Request request, RequestService.Caller caller) {
-    Request.Transact transact = (Request.Transact) request;
+  public void transact(
+      RequestContext context, Request.Transact transact, RequestService.Caller caller) {
     Set<String> absent = absent(transact, rights(caller));
     if (absent.isEmpty()) {
-      store.execute(context, request, caller);
+      store.execute(context, transact, caller);
       return;
     }
     absent.forEach(Arguments::checkKeyspace);
@@ -84,7 +85,7 @@ public final class CatalogGuard {
                 caller,
                 () -> {
                   if (absent.stream().anyMatch(keyspaces::exists)) {
-                    transact(context, request, caller);
+                    transact(context, transact, caller);
                   } else if (failure != null) {
                     caller.fail(Futures.unwrap(failure));
                   } else {

@@ -12,8 +12,9 @@ import dev.quoin.kv.spi.message.RequestContext;
 @Internal
 public record DropGuard(RequestService store) {
   /** Drops a keyspace, under the rules of {@link RequestService#execute}. */
-  public void drop(RequestContext context, Request request, RequestService.Caller caller) {
-    String name = ((Request.DropKeyspace) request).name();
+  public void drop(
+      RequestContext context, Request.DropKeyspace request, RequestService.Caller caller) {
+    String name = request.name();
     if (!OwnKeyspaces.contains(name)) {
       store.execute(context, request, caller);
       return;

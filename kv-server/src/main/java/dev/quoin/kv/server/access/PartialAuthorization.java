@@ -3,7 +3,6 @@ package dev.quoin.kv.server.access;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Responder;
@@ -30,7 +29,7 @@ record PartialAuthorization(Request whole, List<@Nullable KvException> denials) 
    */
   static @Nullable PartialAuthorization of(
       Request whole, Rights rights, Function<String, KvException> deny) {
-    List<Request> parts = RequestType.parts(whole);
+    List<Request> parts = whole.subrequests();
     List<@Nullable KvException> denials = new ArrayList<>(parts.size());
     boolean allAllowed = true;
     for (Request part : parts) {
@@ -46,7 +45,7 @@ record PartialAuthorization(Request whole, List<@Nullable KvException> denials) 
     List<Request> allowed = new ArrayList<>();
     for (int i = 0; i < denials.size(); i++) {
       if (denials.get(i) == null) {
-        allowed.add(RequestType.parts(whole).get(i));
+        allowed.add(whole.subrequests().get(i));
       }
     }
     if (whole instanceof Request.WriteAll all) {

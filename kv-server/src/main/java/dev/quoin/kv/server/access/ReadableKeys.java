@@ -21,9 +21,7 @@ final class ReadableKeys extends ForwardingResponder {
 
   /** Wraps the responder if the request is for an overview, and otherwise returns it unchanged. */
   static Responder of(Request request, Rights rights, Responder caller) {
-    return RequestType.of(request) == RequestType.GET_OVERVIEW
-        ? new ReadableKeys(rights, caller)
-        : caller;
+    return request.type() == RequestType.GET_OVERVIEW ? new ReadableKeys(rights, caller) : caller;
   }
 
   @Override

@@ -50,7 +50,7 @@ final class Rights {
 
   /** Returns a permission that the request needs and the user lacks, or null if it is allowed. */
   @Nullable String missing(Request request) {
-    return switch (RequestType.of(request).access()) {
+    return switch (request.type().access()) {
       case ANY_USER -> null;
       case ADMIN -> missingAdmin();
       case KEYSPACE_ADMIN -> missing(Permission.ADMIN, request);
@@ -67,7 +67,7 @@ final class Rights {
         yield write == null && revealsValue(request) ? missing(Permission.READ, request) : write;
       }
       case OF_PARTS ->
-          Stream.concat(checks(request).map(Rights::asRead), RequestType.parts(request).stream())
+          Stream.concat(checks(request).map(Rights::asRead), request.subrequests().stream())
               .map(this::missing)
               .filter(Objects::nonNull)
               .findFirst()
@@ -81,17 +81,23 @@ final class Rights {
    */
   Request readable(Request request) {
     List<Part> parts = parts(request).stream().flatMap(part -> readable(part).stream()).toList();
-    return request instanceof Request.Revalidate it
-        ? new Request.Revalidate(it.name(), parts.stream().map(Part::range).toList(), it.token())
-        : new Request.OpenSnapshot(parts, ((Request.OpenSnapshot) request).lifetimeMillis());
+    return switch (request) {
+      case Request.Revalidate it ->
+          new Request.Revalidate(it.name(), parts.stream().map(Part::range).toList(), it.token());
+      case Request.OpenSnapshot open -> new Request.OpenSnapshot(parts, open.lifetimeMillis());
+      default -> throw new IllegalArgumentException("cannot narrow " + request.type().label());
+    };
   }
 
   private static List<Part> parts(Request request) {
-    if (!(request instanceof Request.Revalidate it)) {
-      return ((Request.OpenSnapshot) request).parts();
-    }
-    List<KeyRange> ranges = it.ranges().isEmpty() ? List.of(KeyRange.all()) : it.ranges();
-    return ranges.stream().map(range -> new Part(it.name(), range)).toList();
+    return switch (request) {
+      case Request.Revalidate it when it.ranges().isEmpty() ->
+          List.of(new Part(it.name(), KeyRange.all()));
+      case Request.Revalidate it ->
+          it.ranges().stream().map(range -> new Part(it.name(), range)).toList();
+      case Request.OpenSnapshot open -> open.parts();
+      default -> throw new IllegalArgumentException("cannot narrow " + request.type().label());
+    };
   }
 
   private List<Part> readable(Part part) {
@@ -114,8 +120,8 @@ final class Rights {
   }
 
   private static Stream<Check> checks(Request request) {
-    return RequestType.of(request) == RequestType.TRANSACT
-        ? ((Request.Transact) request).checks().stream()
+    return request instanceof Request.Transact transaction
+        ? transaction.checks().stream()
         : Stream.empty();
   }
 
@@ -132,7 +138,7 @@ final class Rights {
   }
 
   private @Nullable String missing(Permission permission, Request request) {
-    String keyspace = RequestType.keyspace(request);
+    String keyspace = request.namedKeyspace();
     if (keyspace == null || keyspace.equals(Accounts.KEYSPACE)) {
       return missingAdmin();
     }
@@ -142,10 +148,10 @@ final class Rights {
   }
 
   private boolean covers(Permission permission, String keyspace, Request request) {
-    if (RequestType.of(request).scope() == RequestType.Scope.KEYS) {
+    if (request.type().scope() == RequestType.Scope.KEYS) {
       // Even an empty batch creates its keyspace.
       return (!request.isWrite() || mayCreate(keyspace))
-          && RequestType.keys(request).stream().allMatch(key -> covers(permission, keyspace, key));
+          && request.keys().stream().allMatch(key -> covers(permission, keyspace, key));
     }
     Bytes key = request.key();
     if (key != null) {

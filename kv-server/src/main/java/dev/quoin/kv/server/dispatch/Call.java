@@ -8,7 +8,6 @@ import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.internal.wire.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
@@ -95,7 +94,7 @@ final class Call implements RequestService.Write {
 
   /** Returns whether this is a write that may share a batch. A traced write needs its own span. */
   boolean isCombinable() {
-    return RequestType.isKeyWrite(request) && context.trace() == null;
+    return request.isKeyWrite() && context.trace() == null;
   }
 
   boolean hasEnded() {
@@ -234,7 +233,7 @@ final class Call implements RequestService.Write {
       if (kind == RequestKind.GET_ALL) {
         dispatcher.listener().endedTogether(RequestKeys.count(request), 0);
       } else if (kind.type().hasIndependentParts()) {
-        List<Request> parts = RequestType.parts(request);
+        List<Request> parts = request.subrequests();
         int writes = 0;
         for (Request part : parts) {
           writes += part.isWrite() ? 1 : 0;

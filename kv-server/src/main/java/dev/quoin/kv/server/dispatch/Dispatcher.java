@@ -156,7 +156,7 @@ public final class Dispatcher implements RequestHandler {
    * behind counts, and could not share a sync.
    */
   private boolean takesLong(Call call) {
-    return service.takesLong(call.kind().type()) && !RequestType.isSmallTransaction(call.request());
+    return service.takesLong(call.kind().type()) && !call.request().isSmallTransaction();
   }
 
   private boolean waitsForSync(Call call) {
@@ -255,11 +255,12 @@ public final class Dispatcher implements RequestHandler {
   private long sizeOf(Request request) {
     long own = OVERHEAD_BYTES + request.bytes();
     long more =
-        switch (RequestType.of(request)) {
-          case SCAN -> Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES);
-          case MANY -> OVERHEAD_BYTES * RequestKeys.count(request);
+        switch (request) {
+          case Request.Scan scan -> Math.min(scan.scan().pageBytes(), MAX_PAGE_BYTES);
+          case Request.Many _ -> OVERHEAD_BYTES * RequestKeys.count(request);
           // These are copied at least once more before they reach the engine.
-          case BATCH, WRITE_ALL, TRANSACT -> own + KEY_BYTES * RequestKeys.count(request);
+          case Request.Batch _, Request.WriteAll _, Request.Transact _ ->
+              own + KEY_BYTES * RequestKeys.count(request);
           default -> KEY_BYTES * RequestKeys.count(request);
         };
     return Math.max(own, Math.min(own + more, maxEstimatedBytes));

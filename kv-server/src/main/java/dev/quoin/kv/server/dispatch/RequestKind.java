@@ -3,10 +3,7 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /** The kinds of requests that a {@link DispatchListener} sees, one per {@link RequestType}. */
@@ -55,14 +52,6 @@ public enum RequestKind {
   /** The kinds that write entries, except for those whose parts are separate calls. */
   public static final Set<RequestKind> WRITES = singleCalls(true);
 
-  private static final Map<RequestType, RequestKind> BY_TYPE = new EnumMap<>(RequestType.class);
-
-  static {
-    for (RequestType type : RequestType.values()) {
-      BY_TYPE.put(type, valueOf(type.name()));
-    }
-  }
-
   private final RequestType type = RequestType.valueOf(name());
 
   private static Set<RequestKind> singleCalls(boolean writes) {
@@ -73,7 +62,45 @@ public enum RequestKind {
   }
 
   public static RequestKind of(Request request) {
-    return Objects.requireNonNull(BY_TYPE.get(RequestType.of(request)));
+    return switch (request.type()) {
+      case PING -> PING;
+      case DESCRIBE -> DESCRIBE;
+      case LIST_KEYSPACES -> LIST_KEYSPACES;
+      case OPEN_SESSION -> OPEN_SESSION;
+      case GET -> GET;
+      case GET_ALL -> GET_ALL;
+      case PUT -> PUT;
+      case GET_EXPIRY -> GET_EXPIRY;
+      case UPDATE -> UPDATE;
+      case DELETE -> DELETE;
+      case DELETE_RANGE -> DELETE_RANGE;
+      case BATCH -> BATCH;
+      case SCAN -> SCAN;
+      case COUNT -> COUNT;
+      case MANY -> MANY;
+      case TRANSACT -> TRANSACT;
+      case WATCH -> WATCH;
+      case GET_SHARD_MAP -> GET_SHARD_MAP;
+      case LIST_REPLICAS -> LIST_REPLICAS;
+      case GET_OVERVIEW -> GET_OVERVIEW;
+      case CREATE_POOL -> CREATE_POOL;
+      case CREATE_KEYSPACE -> CREATE_KEYSPACE;
+      case DROP_KEYSPACE -> DROP_KEYSPACE;
+      case CHANGE_NODE -> CHANGE_NODE;
+      case FINISH_UPGRADE -> FINISH_UPGRADE;
+      case EXPORT -> EXPORT;
+      case ADMINISTER -> ADMINISTER;
+      case GET_CAPACITY -> GET_CAPACITY;
+      case SET_CAPACITY -> SET_CAPACITY;
+      case OPEN_SNAPSHOT -> OPEN_SNAPSHOT;
+      case READ_SNAPSHOT -> READ_SNAPSHOT;
+      case CLOSE_SNAPSHOT -> CLOSE_SNAPSHOT;
+      case LOAD -> LOAD;
+      case REVALIDATE -> REVALIDATE;
+      case WRITE_ALL -> WRITE_ALL;
+      case GET_KEYSPACE -> GET_KEYSPACE;
+      case RAISE_LIMITS -> RAISE_LIMITS;
+    };
   }
 
   RequestType type() {

@@ -6,7 +6,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Responder;
 import java.util.ArrayList;
@@ -70,7 +69,7 @@ final class SlowCalls {
       Responder caller,
       @Nullable ErrorCode failure,
       long tookNanos) {
-    List<Request> parts = RequestType.parts(request);
+    List<Request> parts = request.subrequests();
     String keyspace =
         request.keyspace() == null && !parts.isEmpty()
             ? parts.get(0).keyspace()

@@ -1,5 +1,6 @@
 package dev.quoin.kv.spi.message;
 
+import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Consistency;
@@ -9,10 +10,12 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * deliver the failure as a {@link dev.quoin.kv.KvException}.
  */
 public sealed interface Request {
+  /** Returns the kind of this request, with its scope, permission and cost. */
+  @Internal
+  RequestType type();
+
   /** Returns whether executing this request may change state. */
   default boolean isWrite() {
     return false;
@@ -66,13 +73,69 @@ public sealed interface Request {
   /** Returns whether this request, or a part of it, is an {@link Edit.Lease}. */
   default boolean editsLease() {
     return (this instanceof Update update && update.edit() instanceof Edit.Lease)
-        || RequestType.parts(this).stream().anyMatch(Request::editsLease);
+        || subrequests().stream().anyMatch(Request::editsLease);
   }
 
   /** Returns the total size of this request's keys and values, in bytes. */
   default long bytes() {
     KeyRange range = range();
     return range == null ? length(key()) : length(range.from()) + length(range.to());
+  }
+
+  /** Returns the keyspace that this request accesses or is about, or null if there is none. */
+  @Internal
+  default @Nullable String namedKeyspace() {
+    return keyspace();
+  }
+
+  /** Returns the keys of a request whose scope is KEY or KEYS, and otherwise an empty list. */
+  @Internal
+  default List<Bytes> keys() {
+    return type().scope() == RequestType.Scope.KEY
+        ? List.of(Objects.requireNonNull(key()))
+        : List.of();
+  }
+
+  /** Returns the requests that a request of scope PARTS contains, and otherwise an empty list. */
+  @Internal
+  default List<Request> subrequests() {
+    return List.of();
+  }
+
+  /** Returns the acknowledgement that a put or delete asks for, or null. */
+  @Internal
+  default @Nullable Acknowledgement acknowledgement() {
+    return null;
+  }
+
+  /** Returns whether this is a put without a condition, an expiry or an acknowledgement. */
+  @Internal
+  default boolean isPlainPut() {
+    return false;
+  }
+
+  /** Returns whether this is a put, an update or a delete of one key. */
+  @Internal
+  default boolean isKeyWrite() {
+    return type().scope() == RequestType.Scope.KEY && isWrite();
+  }
+
+  /** Returns whether this is a transaction without writes, which needs no session record. */
+  @Internal
+  default boolean isReadOnlyTransaction() {
+    return false;
+  }
+
+  /** Returns whether this is a transaction that takes no longer than an ordinary batch. */
+  @Internal
+  default boolean isSmallTransaction() {
+    return false;
+  }
+
+  /** Returns whether this request belongs to a lease or its locks, which a burst must not delay. */
+  @Internal
+  default boolean isOfLease() {
+    return editsLease() || RequestType.LEASE_KEYSPACE.equals(keyspace());
   }
 
   private static long length(@Nullable Bytes bytes) {
@@ -87,8 +150,26 @@ public sealed interface Request {
     }
   }
 
+  /** A request about a keyspace as a whole, which no single shard serves. */
+  @Internal
+  sealed interface AboutKeyspace extends Request {
+    /** Returns the name of the keyspace. */
+    String name();
+
+    @Override
+    default String namedKeyspace() {
+      return name();
+    }
+  }
+
   /** Checks that the node is reachable. The response is {@link Response.Done}. */
-  record Ping() implements Request {}
+  record Ping() implements Request {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.PING;
+    }
+  }
 
   /**
    * Reads the node's facts, such as its version. The response is {@link Response.Described}.
@@ -99,6 +180,12 @@ public sealed interface Request {
     /** Creates a request for the facts alone. */
     public Describe() {
       this(false);
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.DESCRIBE;
     }
   }
 
@@ -113,6 +200,12 @@ public sealed interface Request {
     public ListKeyspaces() {
       this(false);
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.LIST_KEYSPACES;
+    }
   }
 
   /**
@@ -125,6 +218,12 @@ public sealed interface Request {
     @Override
     public boolean isRepeatable() {
       return true;
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.OPEN_SESSION;
     }
   }
 
@@ -139,6 +238,12 @@ public sealed interface Request {
     @Override
     public @Nullable Consistency consistency() {
       return options.consistency();
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.GET;
     }
   }
 
@@ -165,6 +270,12 @@ public sealed interface Request {
     public long bytes() {
       return keys.stream().mapToLong(Bytes::length).sum();
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.GET_ALL;
+    }
   }
 
   /**
@@ -186,6 +297,24 @@ public sealed interface Request {
     public long bytes() {
       return (long) key.length() + value.length();
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.PUT;
+    }
+
+    @Internal
+    @Override
+    public @Nullable Acknowledgement acknowledgement() {
+      return options.acknowledgement();
+    }
+
+    @Internal
+    @Override
+    public boolean isPlainPut() {
+      return PutOptions.ALWAYS.equals(options);
+    }
   }
 
   /**
@@ -199,6 +328,12 @@ public sealed interface Request {
     @Override
     public @Nullable Consistency consistency() {
       return options.consistency();
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.GET_EXPIRY;
     }
   }
 
@@ -220,6 +355,12 @@ public sealed interface Request {
     public long bytes() {
       return (long) key.length() + Edit.Type.payloadBytes(edit);
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.UPDATE;
+    }
   }
 
   /**
@@ -230,7 +371,19 @@ public sealed interface Request {
    * @param key the key
    * @param options the condition and acknowledgement
    */
-  record Delete(String keyspace, Bytes key, DeleteOptions options) implements Write {}
+  record Delete(String keyspace, Bytes key, DeleteOptions options) implements Write {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.DELETE;
+    }
+
+    @Internal
+    @Override
+    public @Nullable Acknowledgement acknowledgement() {
+      return options.acknowledgement();
+    }
+  }
 
   /**
    * Deletes the first entries of a range atomically. The response is {@link Response.Removed},
@@ -239,7 +392,13 @@ public sealed interface Request {
    * @param keyspace the name of the keyspace
    * @param range the range
    */
-  record DeleteRange(String keyspace, KeyRange range) implements Write {}
+  record DeleteRange(String keyspace, KeyRange range) implements Write {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.DELETE_RANGE;
+    }
+  }
 
   /**
    * Writes and deletes several entries atomically. The response is {@link Response.Written}.
@@ -266,6 +425,18 @@ public sealed interface Request {
         bytes += write instanceof dev.quoin.kv.Batch.Put put ? put.value().length() : 0;
       }
       return bytes;
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.BATCH;
+    }
+
+    @Internal
+    @Override
+    public List<Bytes> keys() {
+      return batch.writes().stream().map(dev.quoin.kv.Batch.Write::key).toList();
     }
   }
 
@@ -332,7 +503,7 @@ public sealed interface Request {
         if (write instanceof Put put) {
           batch.put(put.key(), put.value(), put.options().expiry());
         } else {
-          batch.delete(((Delete) write).key());
+          batch.delete(Objects.requireNonNull(write.key()));
         }
       }
       return new Request.Batch(keyspace, batch.build());
@@ -376,6 +547,18 @@ public sealed interface Request {
         bytes += write.bytes();
       }
       return bytes;
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.WRITE_ALL;
+    }
+
+    @Internal
+    @Override
+    public List<Request> subrequests() {
+      return writes;
     }
   }
 
@@ -427,6 +610,12 @@ public sealed interface Request {
     public @Nullable Consistency consistency() {
       return scan.readOptions().consistency();
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.SCAN;
+    }
   }
 
   /**
@@ -440,6 +629,12 @@ public sealed interface Request {
     /** Creates a request that only counts. */
     public Count(String keyspace, KeyRange range) {
       this(keyspace, range, false);
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.COUNT;
     }
   }
 
@@ -486,6 +681,12 @@ public sealed interface Request {
       long max = Math.min(MAX_MILLIS, nanosLeft / 1_000_000 / 8 * 7);
       return from(token, (int) Math.max(0, Math.min(waitMillis, max)));
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.WATCH;
+    }
   }
 
   /**
@@ -494,23 +695,47 @@ public sealed interface Request {
    *
    * @param epoch the epoch of the caller's map, or 0 if it has none
    */
-  record GetShardMap(long epoch) implements Request {}
+  record GetShardMap(long epoch) implements Request {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.GET_SHARD_MAP;
+    }
+  }
 
   /**
    * Reads the {@link Overview}. The response is {@link Response.Told}. Client transports do not
    * carry this request.
    */
-  record GetOverview() implements Request {}
+  record GetOverview() implements Request {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.GET_OVERVIEW;
+    }
+  }
 
   /**
    * Reads data for a backup. The response is {@link Response.Exported}.
    *
    * @param call the encoded call, which is opaque to transports
    */
-  record Export(Bytes call) implements Request {}
+  record Export(Bytes call) implements Request {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.EXPORT;
+    }
+  }
 
   /** Lists the replicas on the receiving node. The response is {@link Response.Replicas}. */
-  record ListReplicas() implements Request {}
+  record ListReplicas() implements Request {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.LIST_REPLICAS;
+    }
+  }
 
   /**
    * Creates a pool of shards spread over all nodes. Responds as {@link CreateKeyspace} does.
@@ -527,6 +752,12 @@ public sealed interface Request {
     public CreatePool(String name, PoolMode mode, int shards, String engine) {
       this(name, mode, shards, engine, 0);
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.CREATE_POOL;
+    }
   }
 
   /**
@@ -538,7 +769,13 @@ public sealed interface Request {
    * @param pool the name of its pool, or empty for the first pool
    * @param rule the rule that derives the route from a key
    */
-  record CreateKeyspace(String name, String pool, RouteRule rule) implements Write {}
+  record CreateKeyspace(String name, String pool, RouteRule rule) implements Write, AboutKeyspace {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.CREATE_KEYSPACE;
+    }
+  }
 
   /**
    * Drops a keyspace with all its entries. The response is {@link Response.Done}.
@@ -547,7 +784,7 @@ public sealed interface Request {
    * @param number the number that the keyspace must have, or 0 for any. With a number, a late
    *     attempt cannot drop a new keyspace of the same name: it fails with NOT_FOUND.
    */
-  record DropKeyspace(String name, int number) implements Write {
+  record DropKeyspace(String name, int number) implements Write, AboutKeyspace {
     /** Creates a request that drops whichever keyspace has the name. */
     public DropKeyspace(String name) {
       this(name, 0);
@@ -557,6 +794,12 @@ public sealed interface Request {
     public boolean isRepeatable() {
       return number != 0;
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.DROP_KEYSPACE;
+    }
   }
 
   /**
@@ -564,14 +807,26 @@ public sealed interface Request {
    *
    * @param name the name of the keyspace
    */
-  record GetKeyspace(String name) implements Request {}
+  record GetKeyspace(String name) implements AboutKeyspace {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.GET_KEYSPACE;
+    }
+  }
 
   /**
    * Reads the capacity of a keyspace. The response is {@link Response.Bounded}.
    *
    * @param name the name of the keyspace, which need not exist
    */
-  record GetCapacity(String name) implements Request {}
+  record GetCapacity(String name) implements AboutKeyspace {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.GET_CAPACITY;
+    }
+  }
 
   /**
    * Sets or removes a capacity, as {@link dev.quoin.kv.Kv#setCapacity} does. The response is {@link
@@ -580,10 +835,16 @@ public sealed interface Request {
    * @param name the name of the keyspace
    * @param capacity the new capacity
    */
-  record SetCapacity(String name, Capacity capacity) implements Write {
+  record SetCapacity(String name, Capacity capacity) implements Write, AboutKeyspace {
     @Override
     public boolean isRepeatable() {
       return true;
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.SET_CAPACITY;
     }
   }
 
@@ -595,10 +856,16 @@ public sealed interface Request {
    * @param keyBytes the key length to allow, or 0
    * @param valueBytes the value length to allow, or 0
    */
-  record RaiseLimits(String name, int keyBytes, int valueBytes) implements Write {
+  record RaiseLimits(String name, int keyBytes, int valueBytes) implements Write, AboutKeyspace {
     @Override
     public boolean isRepeatable() {
       return true;
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.RAISE_LIMITS;
     }
   }
 
@@ -622,6 +889,12 @@ public sealed interface Request {
      * @param range the range
      */
     public record Part(String keyspace, KeyRange range) {}
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.OPEN_SNAPSHOT;
+    }
   }
 
   /**
@@ -634,7 +907,7 @@ public sealed interface Request {
   record ReadSnapshot(Bytes snapshot, Request read) implements Request {
     /** Throws an IllegalArgumentException if the read is not allowed. */
     public ReadSnapshot {
-      switch (RequestType.of(read)) {
+      switch (read.type()) {
         case GET_ALL, GET_EXPIRY, SCAN, COUNT -> {}
         default ->
             throw new IllegalArgumentException(
@@ -647,6 +920,18 @@ public sealed interface Request {
     public long bytes() {
       return snapshot.length() + read.bytes();
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.READ_SNAPSHOT;
+    }
+
+    @Internal
+    @Override
+    public List<Request> subrequests() {
+      return List.of(read);
+    }
   }
 
   /**
@@ -655,7 +940,13 @@ public sealed interface Request {
    * @param snapshot from {@link Response.SnapshotOpened}. With the byte 2 prepended, the request is
    *     a renewal: the snapshot ends 15 seconds after its last renewal or read
    */
-  record CloseSnapshot(Bytes snapshot) implements Request {}
+  record CloseSnapshot(Bytes snapshot) implements Request {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.CLOSE_SNAPSHOT;
+    }
+  }
 
   /**
    * Reads one entry linearizably, for a near cache. The response is {@link Response.Loaded}.
@@ -663,7 +954,13 @@ public sealed interface Request {
    * @param keyspace the name of the keyspace
    * @param key the key
    */
-  record Load(String keyspace, Bytes key) implements Request {}
+  record Load(String keyspace, Bytes key) implements Request {
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.LOAD;
+    }
+  }
 
   /**
    * Reads the keys that have changed since an earlier such request. The response is {@link
@@ -673,10 +970,16 @@ public sealed interface Request {
    * @param ranges the keys to cover. The node leaves out those that the user may not read
    * @param token the token of the previous response, or empty
    */
-  record Revalidate(String name, List<KeyRange> ranges, Bytes token) implements Request {
+  record Revalidate(String name, List<KeyRange> ranges, Bytes token) implements AboutKeyspace {
     /** Copies the list. */
     public Revalidate {
       ranges = List.copyOf(ranges);
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.REVALIDATE;
     }
   }
 
@@ -703,6 +1006,12 @@ public sealed interface Request {
     public boolean isRepeatable() {
       return true;
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.CHANGE_NODE;
+    }
   }
 
   /**
@@ -713,6 +1022,12 @@ public sealed interface Request {
     @Override
     public boolean isRepeatable() {
       return true;
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.FINISH_UPGRADE;
     }
   }
 
@@ -763,6 +1078,12 @@ public sealed interface Request {
     public boolean isRepeatable() {
       return action != Action.RECOVER_GROUP && action != Action.CANCEL_SPLIT;
     }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.ADMINISTER;
+    }
   }
 
   /**
@@ -778,6 +1099,8 @@ public sealed interface Request {
       implements Write {
     /** The approximate size of a check. */
     private static final long CHECK_BYTES = 64;
+
+    private static final int SMALL_ENTRIES = 256;
 
     /**
      * Copies the lists. Throws an IllegalArgumentException if a part is not allowed, or if both
@@ -803,7 +1126,7 @@ public sealed interface Request {
     }
 
     private static boolean isAllowed(Request part) {
-      RequestType type = RequestType.of(part);
+      RequestType type = part.type();
       return type == RequestType.GET || type == RequestType.UPDATE || WriteAll.mayHave(part);
     }
 
@@ -828,6 +1151,41 @@ public sealed interface Request {
     @Override
     public long bytes() {
       return parts().stream().mapToLong(Request::bytes).sum() + CHECK_BYTES * checks.size();
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.TRANSACT;
+    }
+
+    @Internal
+    @Override
+    public List<Request> subrequests() {
+      return parts();
+    }
+
+    @Internal
+    @Override
+    public boolean isReadOnlyTransaction() {
+      for (Request part : parts()) {
+        if (part.isWrite()) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    @Internal
+    @Override
+    public boolean isSmallTransaction() {
+      long entries = (long) then.size() + otherwise.size() + checks.size();
+      for (Check check : checks) {
+        if (check instanceof Check.RangeUnchanged range) {
+          entries += Math.min(range.count(), SMALL_ENTRIES);
+        }
+      }
+      return entries <= SMALL_ENTRIES;
     }
   }
 
@@ -854,7 +1212,7 @@ public sealed interface Request {
 
     /** Returns whether a request is allowed in a {@code Many}. */
     public static boolean mayHave(Request request) {
-      return switch (RequestType.of(request)) {
+      return switch (request.type()) {
         case GET, PUT, UPDATE, DELETE -> true;
         default -> false;
       };
@@ -877,6 +1235,18 @@ public sealed interface Request {
         bytes += request.bytes();
       }
       return bytes;
+    }
+
+    @Internal
+    @Override
+    public RequestType type() {
+      return RequestType.MANY;
+    }
+
+    @Internal
+    @Override
+    public List<Request> subrequests() {
+      return requests;
     }
   }
 }

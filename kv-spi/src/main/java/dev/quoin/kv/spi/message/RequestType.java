@@ -1,21 +1,11 @@
 package dev.quoin.kv.spi.message;
 
-import dev.quoin.kv.Acknowledgement;
-import dev.quoin.kv.Batch;
-import dev.quoin.kv.Bytes;
-import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.internal.Internal;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The descriptor of each kind of {@link Request}: its scope, the permission and feature that it
- * needs, and its name in metrics. Not part of the SPI: it may change in any release.
+ * The descriptor of each kind of {@link Request}: its scope, the permission that it needs, and its
+ * name in metrics. Not part of the SPI: it may change in any release.
  *
  * <p>Code that handles every kind uses a switch expression without a default, so that a new kind
  * does not compile until it is handled everywhere.
@@ -72,7 +62,7 @@ public enum RequestType {
     KEYS,
     /** A key range of a keyspace. */
     RANGE,
-    /** The keys of the request's {@linkplain #parts parts}. */
+    /** The keys of the request's {@linkplain Request#subrequests subrequests}. */
     PARTS
   }
 
@@ -99,11 +89,6 @@ public enum RequestType {
   /** The name of the keyspace that stores the locks of leases. */
   public static final String LEASE_KEYSPACE = "locks";
 
-  private static final int SMALL_TRANSACTION_ENTRIES = 256;
-
-  private static final Map<Class<?>, RequestType> BY_CLASS =
-      Stream.of(values()).collect(Collectors.toMap(type -> type.record, type -> type));
-
   private final Class<? extends Request> record;
   private final Scope scope;
   private final Access access;
@@ -115,17 +100,6 @@ public enum RequestType {
     this.scope = scope;
     this.access = access;
     this.cost = cost;
-  }
-
-  public static RequestType of(Request request) {
-    // Each request is classified several times, so the two most frequent kinds skip the map.
-    if (request instanceof Request.Get) {
-      return GET;
-    }
-    if (request instanceof Request.Put) {
-      return PUT;
-    }
-    return Objects.requireNonNull(BY_CLASS.get(request.getClass()));
   }
 
   public Scope scope() {
@@ -164,96 +138,5 @@ public enum RequestType {
   /** Returns whether the request mostly waits, so that it does not count as load. */
   public boolean isLongPoll() {
     return cost == Cost.LONG_POLL;
-  }
-
-  /** Returns the keys of a request whose scope is KEY or KEYS, and otherwise an empty list. */
-  public static List<Bytes> keys(Request request) {
-    RequestType type = of(request);
-    return switch (type) {
-      case GET_ALL -> ((Request.GetAll) request).keys();
-      case BATCH ->
-          ((Request.Batch) request).batch().writes().stream().map(Batch.Write::key).toList();
-      default ->
-          type.scope == Scope.KEY ? List.of(Objects.requireNonNull(request.key())) : List.of();
-    };
-  }
-
-  /** Returns the requests that a request of scope PARTS contains, and otherwise an empty list. */
-  public static List<Request> parts(Request request) {
-    return switch (of(request)) {
-      case MANY -> ((Request.Many) request).requests();
-      case WRITE_ALL -> ((Request.WriteAll) request).writes();
-      case TRANSACT -> ((Request.Transact) request).parts();
-      case READ_SNAPSHOT -> List.of(((Request.ReadSnapshot) request).read());
-      default -> List.of();
-    };
-  }
-
-  /** Returns the keyspace that a request accesses or manages, or null if there is none. */
-  public static @Nullable String keyspace(Request request) {
-    return switch (of(request)) {
-      case CREATE_KEYSPACE -> ((Request.CreateKeyspace) request).name();
-      case DROP_KEYSPACE -> ((Request.DropKeyspace) request).name();
-      case REVALIDATE -> ((Request.Revalidate) request).name();
-      case GET_KEYSPACE -> ((Request.GetKeyspace) request).name();
-      case GET_CAPACITY -> ((Request.GetCapacity) request).name();
-      case SET_CAPACITY -> ((Request.SetCapacity) request).name();
-      case RAISE_LIMITS -> ((Request.RaiseLimits) request).name();
-      default -> request.keyspace();
-    };
-  }
-
-  /** Returns the acknowledgement that a put or delete asks for, or null. */
-  public static @Nullable Acknowledgement acknowledgement(Request request) {
-    return switch (of(request)) {
-      case PUT -> ((Request.Put) request).options().acknowledgement();
-      case DELETE -> ((Request.Delete) request).options().acknowledgement();
-      default -> null;
-    };
-  }
-
-  /** Returns whether a request is a put without a condition, an expiry or an acknowledgement. */
-  public static boolean isPlainPut(Request request) {
-    return of(request) == PUT && PutOptions.ALWAYS.equals(((Request.Put) request).options());
-  }
-
-  /** Returns whether a request is a put, an update or a delete of one key. */
-  public static boolean isKeyWrite(Request request) {
-    RequestType type = of(request);
-    return type.scope == Scope.KEY && type.access == Access.WRITE;
-  }
-
-  /** Returns whether a request is a transaction without writes, which needs no session record. */
-  public static boolean isReadOnlyTransaction(Request request) {
-    if (!(request instanceof Request.Transact transact)) {
-      return false;
-    }
-    for (Request part : transact.parts()) {
-      if (part.isWrite()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** Returns whether a request is a transaction that takes no longer than an ordinary batch. */
-  public static boolean isSmallTransaction(Request request) {
-    if (!(request instanceof Request.Transact transact)) {
-      return false;
-    }
-    long entries = (long) transact.then().size() + transact.otherwise().size();
-    for (Check check : transact.checks()) {
-      entries +=
-          1
-              + (check instanceof Check.RangeUnchanged range
-                  ? Math.min(range.count(), SMALL_TRANSACTION_ENTRIES)
-                  : 0);
-    }
-    return entries <= SMALL_TRANSACTION_ENTRIES;
-  }
-
-  /** Returns whether a request belongs to a lease or its locks, which a burst must not delay. */
-  public static boolean isOfLease(Request request) {
-    return request.editsLease() || LEASE_KEYSPACE.equals(request.keyspace());
   }
 }

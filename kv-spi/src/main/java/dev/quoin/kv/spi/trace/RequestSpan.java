@@ -17,7 +17,7 @@ public final class RequestSpan {
   @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
   public static Span begin(
       Tracer tracer, Span.Kind kind, Request request, @Nullable String parent) {
-    String operation = RequestType.of(request).label();
+    String operation = request.type().label();
     String keyspace = request.keyspace();
     String name = keyspace == null ? operation : operation + " " + keyspace;
     Span span = tracer.begin(kind, name, parent);
@@ -34,9 +34,9 @@ public final class RequestSpan {
   }
 
   private static int size(Request request) {
-    RequestType type = RequestType.of(request);
+    RequestType type = request.type();
     return type.hasIndependentParts()
-        ? RequestType.parts(request).size()
-        : type.scope() == RequestType.Scope.KEYS ? RequestType.keys(request).size() : 1;
+        ? request.subrequests().size()
+        : type.scope() == RequestType.Scope.KEYS ? request.keys().size() : 1;
   }
 }

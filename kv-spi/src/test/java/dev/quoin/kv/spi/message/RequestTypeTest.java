@@ -11,7 +11,7 @@ final class RequestTypeTest {
   @Test
   void requestTypeEnumHasOneSameNamedConstantPerRequestClass() {
     assertThat(Stream.of(RequestType.values()).map(RequestType::label))
-        .containsExactlyInAnyOrderElementsOf(labels(Request.class).toList());
+        .containsExactlyInAnyOrderElementsOf(labels(Request.class).distinct().toList());
   }
 
   @Test

@@ -11,7 +11,6 @@ import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -55,7 +54,7 @@ public final class StoreNode implements RequestHandler {
   public void handle(RequestContext received, Request request, Responder responder) {
     RequestContext context =
         RequestContext.until(platform.clock().nanos() + Duration.ofMinutes(1).toNanos());
-    switch (RequestType.of(request)) {
+    switch (request.type()) {
       case SCAN -> {
         PagedScan scan = store.scan(context, (Request.Scan) request);
         responder.onReady(() -> sendPages(scan, responder));

@@ -71,7 +71,7 @@ final class SingleNodeTransport implements ClientTransport {
     public Call call(RequestContext context, Request request, AnswerListener listener) {
       return connection.call(
           context.withRoute(0, seen.get()),
-          RequestType.of(request) == RequestType.GET_SHARD_MAP ? new Request.Ping() : request,
+          request.type() == RequestType.GET_SHARD_MAP ? new Request.Ping() : request,
           new AnswerListener() {
             @Override
             public void answered(Response response, boolean last) {

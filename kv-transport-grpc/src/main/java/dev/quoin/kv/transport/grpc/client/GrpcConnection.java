@@ -90,7 +90,7 @@ final class GrpcConnection implements Connection {
 
   @Override
   public Call call(RequestContext context, Request request, AnswerListener listener) {
-    if (RequestType.of(request) == RequestType.EXPORT) {
+    if (request.type() == RequestType.EXPORT) {
       listener.failed(
           refusal(
               ErrorCode.UNSUPPORTED,

@@ -231,7 +231,8 @@ final class Requests {
       case Request.Get get -> sent.setGet(get(get));
       case Request.Put put -> sent.setPut(put(put));
       case Request.Update update -> sent.setUpdate(Updates.update(update));
-      default -> sent.setDelete(delete((Request.Delete) part));
+      case Request.Delete delete -> sent.setDelete(delete(delete));
+      default -> throw new IllegalArgumentException("not a part of a request: " + part);
     };
   }
 

@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.MemberStatus;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.grpc.v1.BatchResponse;
 import dev.quoin.kv.transport.grpc.v1.ConditionFailed;
@@ -158,7 +157,7 @@ final class Responses {
         result.setFailure(failure(failed));
         continue;
       }
-      switch (RequestType.of(requests.get(i))) {
+      switch (requests.get(i).type()) {
         case GET ->
             result.setGet(
                 AnswerContexts.encode(part, GetResponse.getDefaultInstance(), Responses::get));

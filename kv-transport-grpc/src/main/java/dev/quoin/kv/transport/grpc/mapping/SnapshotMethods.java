@@ -79,7 +79,8 @@ final class SnapshotMethods {
       case Request.GetAll getAll -> sent.setGetAll(Requests.getAll(getAll));
       case Request.GetExpiry getExpiry -> sent.setGetExpiry(Updates.getExpiry(getExpiry));
       case Request.Scan scan -> sent.setScan(Requests.scan(scan));
-      default -> sent.setCount(Requests.count((Request.Count) read));
+      case Request.Count count -> sent.setCount(Requests.count(count));
+      default -> throw new IllegalArgumentException("not a read of a snapshot: " + read);
     };
   }
 

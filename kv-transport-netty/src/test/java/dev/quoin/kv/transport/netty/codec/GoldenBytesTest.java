@@ -72,6 +72,7 @@ final class GoldenBytesTest {
         new HashSet<>(
             Set.of(
                 Request.Write.class,
+                Request.AboutKeyspace.class,
                 Request.GetOverview.class,
                 Response.Told.class,
                 Response.Failed.class));
@@ -83,7 +84,8 @@ final class GoldenBytesTest {
       }
     }
     assertThat(
-            Stream.of(Request.class, Request.Write.class, Response.class)
+            Stream.of(
+                    Request.class, Request.Write.class, Request.AboutKeyspace.class, Response.class)
                 .flatMap(type -> Stream.of(type.getPermittedSubclasses())))
         .allMatch(covered::contains);
   }

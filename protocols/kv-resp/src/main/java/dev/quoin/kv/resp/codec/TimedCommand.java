@@ -57,7 +57,7 @@ public final class TimedCommand implements Step.Call {
       deadline = context;
       marginNanos = WriteWait.redisCommitMarginNanos(context.remainingNanos(now));
     }
-    boolean isCommit = RequestType.of(request()) == RequestType.TRANSACT;
+    boolean isCommit = request().type() == RequestType.TRANSACT;
     if (deadline.remainingNanos(now) <= (isCommit && hasTriedCommit ? marginNanos : 0)) {
       responder.fail(
           KvException.notApplied(

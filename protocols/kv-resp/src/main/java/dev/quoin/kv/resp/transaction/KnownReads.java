@@ -46,7 +46,7 @@ final class KnownReads {
    */
   void follow(Request part, Source response) {
     Bytes key = Objects.requireNonNull(part.key());
-    if (RequestType.of(part) == RequestType.GET) {
+    if (part.type() == RequestType.GET) {
       known.put(key, response);
     } else if (part instanceof Request.Put put && !(put.options().expiry() instanceof Expiry.At)) {
       set(key, put.value());

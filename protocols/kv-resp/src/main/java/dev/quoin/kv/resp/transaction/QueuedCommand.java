@@ -151,7 +151,7 @@ public record QueuedCommand(
       }
       case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT" ->
           // With both XX and LT, these take two steps.
-          RequestType.of(standalone.request()) == RequestType.UPDATE ? single(standalone) : null;
+          standalone.request().type() == RequestType.UPDATE ? single(standalone) : null;
       default -> single(standalone);
     };
   }
@@ -199,9 +199,8 @@ public record QueuedCommand(
               (responses, out) ->
                   RespWriter.integer(out, ((Response.Updated) responses.get(0)).number()));
     }
-    RequestType type = RequestType.of(request);
-    PutOptions options =
-        type == RequestType.PUT ? ((Request.Put) request).options() : PutOptions.ALWAYS;
+    RequestType type = request.type();
+    PutOptions options = request instanceof Request.Put put ? put.options() : PutOptions.ALWAYS;
     boolean hasCondition = !options.equals(PutOptions.ALWAYS.expires(options.expiry()));
     return hasCondition || type == RequestType.GET_EXPIRY
         ? toEvaluate(standalone)

@@ -13,7 +13,6 @@ import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
@@ -94,7 +93,7 @@ public final class StoreHandler implements RequestHandler {
   public Response execute(Request request) {
     injectFault(request);
     Response response =
-        switch (RequestType.of(request)) {
+        switch (request.type()) {
           case MANY ->
               new Response.Many(
                   ((Request.Many) request).requests().stream().map(this::executePart).toList());

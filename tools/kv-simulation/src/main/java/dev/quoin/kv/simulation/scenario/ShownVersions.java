@@ -8,7 +8,6 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.internal.store.CallObserver;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.testkit.simulation.internal.ClusterDriver;
 import dev.quoin.kv.testkit.simulation.internal.World;
@@ -72,8 +71,7 @@ final class ShownVersions implements CallObserver {
                     .invariants()
                     .broken(
                         "a sequential get of %s returned version %s after %s had shown %s"
-                            .formatted(
-                                shown.key, version, RequestType.of(request).label(), shown.version),
+                            .formatted(shown.key, version, request.type().label(), shown.version),
                         null);
               }
             });

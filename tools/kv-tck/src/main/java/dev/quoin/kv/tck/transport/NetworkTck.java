@@ -142,7 +142,7 @@ abstract class NetworkTck extends TransportSuite {
     BlockingQueue<TestNode.Arrival> scans = new LinkedBlockingQueue<>();
     Bytes page = UnsafeBytes.wrap(new byte[PAGE_BYTES]);
     node.handleWith((context, request, responder) -> {
-      if (RequestType.of(request) == RequestType.SCAN) {
+      if (request.type() == RequestType.SCAN) {
         PageSource source = new PageSource(responder, 2_048, page);
         sources.add(source);
         scans.add(new TestNode.Arrival(context, request, responder));

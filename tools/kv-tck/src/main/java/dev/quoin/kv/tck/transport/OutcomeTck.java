@@ -42,7 +42,7 @@ abstract class OutcomeTck extends TransportSuite {
   @BeforeEach
   void recordHandledWrites() {
     node.handleWith((context, request, responder) -> {
-      if (RequestType.of(request) == RequestType.PUT) {
+      if (request.type() == RequestType.PUT) {
         handled.add(numberOf(request));
         if (numberOf(request) == WITHHELD) {
           withheldAnswer.complete(() -> TestNode.echo(context, request, responder));

@@ -37,7 +37,7 @@ final class RandomResponses {
 
   /** Returns the responses to a request: a single one, or the pages of a scan. */
   List<Response> answers(Request request) {
-    boolean toGroups = RequestType.of(request).accessesEntries();
+    boolean toGroups = request.type().accessesEntries();
     if (toGroups && chance(8) == 0) {
       return List.of(clusters.moved());
     }
@@ -48,7 +48,7 @@ final class RandomResponses {
   }
 
   private List<Response> plain(Request request) {
-    if (RequestType.of(request) != RequestType.SCAN) {
+    if (request.type() != RequestType.SCAN) {
       return List.of(answer(request));
     }
     List<Response> pages = new ArrayList<>();
@@ -70,51 +70,54 @@ final class RandomResponses {
   }
 
   private Response answer(Request request) {
-    return switch (RequestType.of(request)) {
-      case DESCRIBE ->
-          new Response.Described(
-              facts(), ((Request.Describe) request).withStatus() && coin() ? status() : null);
-      case LIST_KEYSPACES -> new Response.Names(records.list(records::text));
-      case GET ->
-          coin()
-              ? Response.Found.NOTHING
-              : new Response.Found(entry(((Request.Get) request).key()));
-      case GET_ALL ->
+    return switch (request) {
+      case Request.Describe describe ->
+          new Response.Described(facts(), describe.withStatus() && coin() ? status() : null);
+      case Request.ListKeyspaces _ -> new Response.Names(records.list(records::text));
+      case Request.Get get ->
+          coin() ? Response.Found.NOTHING : new Response.Found(entry(get.key()));
+      case Request.GetAll _ ->
           new Response.Entries(
-              RequestType.keys(request).stream().filter(key -> coin()).map(this::entry).toList());
-      case PUT -> coin() ? new Response.Written(records.version()) : conditionFailed();
-      case UPDATE -> new Response.Updated(coin() ? null : records.version(), records.anyLong());
-      case GET_EXPIRY ->
+              request.keys().stream().filter(key -> coin()).map(this::entry).toList());
+      case Request.Put _ -> coin() ? new Response.Written(records.version()) : conditionFailed();
+      case Request.Update _ ->
+          new Response.Updated(coin() ? null : records.version(), records.anyLong());
+      case Request.GetExpiry _ ->
           coin() ? Response.Lifetime.NOTHING : new Response.Lifetime(true, records.anyLong());
-      case DELETE -> coin() ? new Response.Counted(chance(2)) : conditionFailed();
-      case DELETE_RANGE -> new Response.Removed(records.positive(), coin());
-      case BATCH -> new Response.Written(records.version());
-      case COUNT ->
-          new Response.Counted(
-              records.positive(), ((Request.Count) request).withBytes() ? records.positive() : 0);
-      case GET_KEYSPACE ->
+      case Request.Delete _ -> coin() ? new Response.Counted(chance(2)) : conditionFailed();
+      case Request.DeleteRange _ -> new Response.Removed(records.positive(), coin());
+      case Request.Batch _ -> new Response.Written(records.version());
+      case Request.Count count ->
+          new Response.Counted(records.positive(), count.withBytes() ? records.positive() : 0);
+      case Request.GetKeyspace _ ->
           coin() ? Response.Defined.ABSENT : new Response.Defined(1 + chance(9), records.rule());
-      case MANY, WRITE_ALL ->
-          new Response.Many(RequestType.parts(request).stream().map(this::partOrFailure).toList());
-      case TRANSACT -> transacted((Request.Transact) request);
-      case WATCH -> changes(((Request.Watch) request).withExpiries());
-      case GET_SHARD_MAP -> coin() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
-      case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
-      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT, LOAD, REVALIDATE ->
+      case Request.Many _, Request.WriteAll _ ->
+          new Response.Many(request.subrequests().stream().map(this::partOrFailure).toList());
+      case Request.Transact transaction -> transacted(transaction);
+      case Request.Watch watch -> changes(watch.withExpiries());
+      case Request.GetShardMap _ ->
+          coin() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
+      case Request.ListReplicas _ -> new Response.Replicas(records.list(clusters::replica));
+      case Request.OpenSnapshot _,
+          Request.ReadSnapshot _,
+          Request.CloseSnapshot _,
+          Request.Load _,
+          Request.Revalidate _ ->
           throw new IllegalArgumentException("the kit does not send " + request);
-      case GET_CAPACITY -> new Response.Bounded(Capacity.ofEntries(1 + chance(9)));
-      case RAISE_LIMITS -> new Response.Limited(coin() ? SizeLimits.DEFAULT : SizeLimits.MAX);
-      case PING,
-          OPEN_SESSION,
-          CREATE_POOL,
-          CREATE_KEYSPACE,
-          DROP_KEYSPACE,
-          CHANGE_NODE,
-          FINISH_UPGRADE,
-          ADMINISTER,
-          SET_CAPACITY ->
+      case Request.GetCapacity _ -> new Response.Bounded(Capacity.ofEntries(1 + chance(9)));
+      case Request.RaiseLimits _ ->
+          new Response.Limited(coin() ? SizeLimits.DEFAULT : SizeLimits.MAX);
+      case Request.Ping _,
+          Request.OpenSession _,
+          Request.CreatePool _,
+          Request.CreateKeyspace _,
+          Request.DropKeyspace _,
+          Request.ChangeNode _,
+          Request.FinishUpgrade _,
+          Request.Administer _,
+          Request.SetCapacity _ ->
           Response.Done.INSTANCE;
-      case SCAN, GET_OVERVIEW, EXPORT ->
+      case Request.Scan _, Request.GetOverview _, Request.Export _ ->
           throw new IllegalArgumentException("cannot generate a response to " + request);
     };
   }
@@ -153,7 +156,7 @@ final class RandomResponses {
   }
 
   private Response unconditional(Request part) {
-    return switch (RequestType.of(part)) {
+    return switch (part.type()) {
       case GET -> answer(part);
       case UPDATE -> new Response.Updated(null, records.anyLong());
       case DELETE -> new Response.Counted(chance(2));

@@ -135,11 +135,11 @@ abstract class RecordTck extends TransportSuite {
 
   /** Returns a value to compare in place of the request, because batches and scans lack equals. */
   private static Object comparable(Request request) {
-    if (RequestType.of(request) == RequestType.BATCH) {
+    if (request.type() == RequestType.BATCH) {
       Request.Batch batch = (Request.Batch) request;
       return List.of(batch.keyspace(), batch.batch().writes());
     }
-    if (RequestType.of(request) == RequestType.SCAN) {
+    if (request.type() == RequestType.SCAN) {
       Request.Scan scan = (Request.Scan) request;
       Scan what = scan.scan();
       return List.of(

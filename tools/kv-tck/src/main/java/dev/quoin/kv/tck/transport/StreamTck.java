@@ -38,7 +38,7 @@ abstract class StreamTck extends TransportSuite {
   /** Makes the server respond to scans with this many pages, and echo other requests. */
   private void servePages(int pages, Bytes value) {
     node.handleWith((context, request, responder) -> {
-      if (RequestType.of(request) == RequestType.SCAN) {
+      if (request.type() == RequestType.SCAN) {
         PageSource source = new PageSource(responder, pages, value);
         sources.add(source);
         source.start();
@@ -51,7 +51,7 @@ abstract class StreamTck extends TransportSuite {
   /** Makes the server queue scans for the test, and echo other requests. */
   private void queueScans() {
     node.handleWith((context, request, responder) -> {
-      if (RequestType.of(request) == RequestType.SCAN) {
+      if (request.type() == RequestType.SCAN) {
         node.keep(context, request, responder);
       } else {
         TestNode.echo(context, request, responder);

@@ -7,7 +7,6 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
@@ -76,15 +75,11 @@ final class TestNode implements RequestHandler {
   }
 
   static Response echoOf(Request request) {
-    return switch (RequestType.of(request)) {
-      case GET -> {
-        Bytes key = ((Request.Get) request).key();
-        yield new Response.Found(new Entry(key, key, new Version(1, 0)));
-      }
-      case PUT -> {
-        Bytes value = ((Request.Put) request).value();
-        yield new Response.Written(new Version(value.length(), value.hashCode()));
-      }
+    return switch (request) {
+      case Request.Get(_, Bytes key, _) ->
+          new Response.Found(new Entry(key, key, new Version(1, 0)));
+      case Request.Put(_, _, Bytes value, _) ->
+          new Response.Written(new Version(value.length(), value.hashCode()));
       default -> Response.Done.INSTANCE;
     };
   }

@@ -9,7 +9,6 @@ import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.testkit.simulation.internal.CallFailures.Kind;
 import java.lang.reflect.InvocationHandler;
@@ -48,7 +47,7 @@ public record CallDeadlines(World world) {
   /** Checks a request that a client has just begun, until the returned task runs. */
   Runnable follow(RequestContext context, Request request) {
     Duration timeout = Duration.ofNanos(Math.max(0, context.remainingNanos(world.time().nanos())));
-    return alarm(RequestType.of(request).label(), timeout)::cancel;
+    return alarm(request.type().label(), timeout)::cancel;
   }
 
   /** Checks a call that has just begun, and returns it. */

@@ -10,7 +10,6 @@ import dev.quoin.kv.server.access.ForwardingResponder;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
@@ -177,10 +176,9 @@ public final class SimulatedLogins implements UnaryOperator<RequestHandler> {
   }
 
   private static boolean needsAdministrator(Request request) {
-    return switch (RequestType.of(request).access()) {
+    return switch (request.type().access()) {
       case ADMIN, KEYSPACE_ADMIN -> true;
-      case OF_PARTS ->
-          RequestType.parts(request).stream().anyMatch(SimulatedLogins::needsAdministrator);
+      case OF_PARTS -> request.subrequests().stream().anyMatch(SimulatedLogins::needsAdministrator);
       default -> Identity.ACCOUNTS.equals(request.keyspace());
     };
   }
