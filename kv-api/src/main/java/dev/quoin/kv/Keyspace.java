@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * transactions fail there with {@link ErrorCode#UNSUPPORTED}.
  *
  * <p><b>Wrappers.</b> You may implement this interface around one of Quoin's keyspaces. Map views,
- * tables and caches on such a wrapper still give only durable answers, provided that its {@code
- * get} and {@code getAll} call the wrapped keyspace on the same thread, rather than answer from a
- * cache. A call that finds nothing to write may repeat its read for that. They lose the following:
+ * tables and caches on such a wrapper still give only durable answers, provided that its gets and
+ * scans call the wrapped keyspace on the same thread, rather than answer from a cache. A call that
+ * finds nothing to write may repeat its get for that, and a bulk call may scan one more entry. They
+ * lose the following:
  *
  * <ul>
  *   <li>Bulk calls of a map view or a cache wait for the disk after each write, not once, and

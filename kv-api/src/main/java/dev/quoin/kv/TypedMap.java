@@ -2,6 +2,7 @@ package dev.quoin.kv;
 
 import dev.quoin.kv.api.internal.DurableCalls;
 import dev.quoin.kv.api.internal.DurableCalls.Ends;
+import dev.quoin.kv.api.internal.WrappedCalls;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -28,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private static final int BATCH_ENTRIES = 256;
   private static final int BATCH_BYTES = 1 << 20;
-  private static final Bytes ANY_KEY = Bytes.utf8("k");
+  private static final WrappedCalls.Reads<Keyspace, Bytes, dev.quoin.kv.Entry> READS =
+      new WrappedCalls.Reads<>(
+          Keyspace::get, Keyspace::getAll, (all, prefix) -> all.scan(Scan.prefix(prefix).limit(1)));
 
   private final TypedKeyspace<K, V> keyspace;
   private final Expiry expiry;
@@ -37,7 +40,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   TypedMap(TypedKeyspace<K, V> keyspace, Expiry expiry) {
     this.keyspace = keyspace;
     this.expiry = expiry;
-    this.durable = DurableCalls.of(keyspace.keyspace(), Keyspace::get, Keyspace::getAll);
+    this.durable = DurableCalls.of(keyspace.keyspace(), READS);
   }
 
   /** The value of an entry before and after an update; null means absent. */
@@ -113,7 +116,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   /** Ends a bulk call whose last reads may have led to no write. */
   private void awaitDurableScans() {
-    durable.awaitDurableScans(ANY_KEY);
+    durable.awaitDurableScans(Bytes.EMPTY);
   }
 
   /**

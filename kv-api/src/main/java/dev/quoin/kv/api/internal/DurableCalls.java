@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -55,9 +54,9 @@ public interface DurableCalls<K, B, E> {
   /**
    * Blocks until what any earlier read has seen is durable.
    *
-   * @param anyKey a key that the caller has the permission to read
+   * @param prefix the prefix of the keys that the caller has read, which may be empty
    */
-  void awaitDurableScans(B anyKey);
+  void awaitDurableScans(B prefix);
 
   /**
    * Gets an entry, and awaits its durability only if the call then ends. Through a client, this
@@ -89,12 +88,9 @@ public interface DurableCalls<K, B, E> {
 
   /** Returns one of Quoin's keyspaces as it is, and {@link WrappedCalls} for an application's. */
   @SuppressWarnings("unchecked") // Keyspaces implement this only for their own types.
-  static <K, B, E> DurableCalls<K, B, E> of(
-      K keyspace,
-      BiFunction<K, B, Optional<E>> get,
-      BiFunction<K, Collection<B>, Map<B, E>> getAll) {
+  static <K, B, E> DurableCalls<K, B, E> of(K keyspace, WrappedCalls.Reads<K, B, E> reads) {
     return keyspace instanceof DurableCalls<?, ?, ?> own
         ? (DurableCalls<K, B, E>) own
-        : new WrappedCalls<>(keyspace, get, getAll);
+        : new WrappedCalls<>(keyspace, reads);
   }
 }

@@ -14,6 +14,7 @@ import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Usage;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.api.internal.WrappedCalls;
 import dev.quoin.kv.internal.store.Decoder;
 import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.internal.store.Store;
@@ -27,10 +28,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** The asynchronous view of a {@link StoreKeyspace}. */
-public final class StoreAsyncKeyspace extends KeyspaceCalls implements AsyncKeyspace {
+public final class StoreAsyncKeyspace extends KeyspaceView implements AsyncKeyspace {
   public StoreAsyncKeyspace(Store store, String name, Duration timeout) {
     super(store, name, timeout);
   }
@@ -53,14 +55,14 @@ public final class StoreAsyncKeyspace extends KeyspaceCalls implements AsyncKeys
   @Override
   public CompletableFuture<Optional<Entry>> get(Bytes key, ReadOptions options) {
     beginRead(key, options);
-    return store.submit(new Request.Get(name, key, options), nanos, Decoders.ENTRY);
+    return read(new Request.Get(name, key, options), Decoders.ENTRY);
   }
 
   @Override
   public CompletableFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys, ReadOptions options) {
     beginRead(keys, options);
     Request request = new Request.GetAll(name, List.copyOf(keys), options);
-    return store.submit(request, nanos, Decoders.ENTRIES);
+    return read(request, Decoders.ENTRIES);
   }
 
   @Override
@@ -137,7 +139,7 @@ public final class StoreAsyncKeyspace extends KeyspaceCalls implements AsyncKeys
   @Override
   public CompletableFuture<Page> scan(Scan scan) {
     Request request = new Request.Scan(name, Objects.requireNonNull(scan, "scan"), 1);
-    return store.submit(request, nanos, Decoders.PAGE);
+    return read(request, Decoders.PAGE);
   }
 
   @Override
@@ -149,6 +151,16 @@ public final class StoreAsyncKeyspace extends KeyspaceCalls implements AsyncKeys
   public CompletableFuture<ResultPage<Entry>> pageByScans(
       Scan scan, int size, @Nullable String token) {
     return AsyncKeyspace.super.page(scan, size, token);
+  }
+
+  private <T> CompletableFuture<T> read(Request request, Decoder<T> decoder) {
+    CompletableFuture<T> call = store.submit(request, nanos, decoder);
+    if (WrappedCalls.isListening()) {
+      report(
+          request instanceof Request.Scan scan ? startOf(scan.scan()) : request.keys(),
+          () -> call.state() == Future.State.SUCCESS);
+    }
+    return call;
   }
 
   private <T> CompletableFuture<T> write(Request request, Decoder<T> decoder) {

@@ -5,9 +5,11 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -18,6 +20,7 @@ import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.api.internal.DurableCalls;
 import dev.quoin.kv.api.internal.DurableCalls.Ends;
+import dev.quoin.kv.api.internal.WrappedCalls;
 import dev.quoin.kv.internal.store.Decoder;
 import dev.quoin.kv.internal.store.Decoders;
 import dev.quoin.kv.internal.store.Store;
@@ -32,17 +35,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A keyspace of an embedded store or of a client. */
-public final class StoreKeyspace extends KeyspaceCalls
+public final class StoreKeyspace extends KeyspaceView
     implements Keyspace, Store.Member, DurableCalls<Keyspace, Bytes, Entry> {
+  private static final Bytes ANY_KEY = Bytes.utf8("k");
+  private static final WrappedCalls.Reads<Keyspace, Bytes, Entry> READS =
+      new WrappedCalls.Reads<>(
+          Keyspace::get, Keyspace::getAll, (all, prefix) -> all.scan(Scan.prefix(prefix).limit(1)));
+
   public StoreKeyspace(Store store, String name, Duration timeout) {
     super(store, name, timeout);
   }
 
   /** Returns the durable calls of any keyspace, also of an application's own. */
   public static DurableCalls<Keyspace, Bytes, Entry> durable(Keyspace keyspace) {
-    return DurableCalls.of(keyspace, Keyspace::get, Keyspace::getAll);
+    return DurableCalls.of(keyspace, READS);
   }
 
   /** Returns a keyspace on the {@linkplain Store#unsynced unsynced} view of its store, if any. */
@@ -86,7 +95,9 @@ public final class StoreKeyspace extends KeyspaceCalls
   @Override
   public Optional<Entry> get(Bytes key, ReadOptions options) {
     beginRead(key, options);
-    return store.get(name, key, options, nanos);
+    return WrappedCalls.isListening()
+        ? reported(List.of(key), () -> store.get(name, key, options, nanos))
+        : store.get(name, key, options, nanos);
   }
 
   @Override
@@ -97,7 +108,9 @@ public final class StoreKeyspace extends KeyspaceCalls
   @Override
   public Map<Bytes, Entry> getAll(Collection<Bytes> keys, ReadOptions options) {
     beginRead(keys, options);
-    return store.getAll(name, keys, options, nanos);
+    return WrappedCalls.isListening()
+        ? reported(keys, () -> store.getAll(name, keys, options, nanos))
+        : store.getAll(name, keys, options, nanos);
   }
 
   @Override
@@ -174,12 +187,29 @@ public final class StoreKeyspace extends KeyspaceCalls
 
   @Override
   public Page scan(Scan scan) {
-    return store.scan(name, Objects.requireNonNull(scan, "scan"), nanos);
+    Objects.requireNonNull(scan, "scan");
+    return WrappedCalls.isListening()
+        ? reported(startOf(scan), () -> store.scan(name, scan, nanos))
+        : store.scan(name, scan, nanos);
   }
 
   @Override
   public Watch watch(KeyRange range, WatchOptions options) {
     return PollingWatch.begin(store.newWatch(nanos), store.platform(), name, range, options);
+  }
+
+  private <T> T reported(Collection<Bytes> keys, Supplier<T> read) {
+    try {
+      T result = read.get();
+      report(keys, () -> true);
+      return result;
+    } catch (KvException e) {
+      // A caller that may not read these keys has seen nothing of them.
+      if (e.code() != ErrorCode.FORBIDDEN) {
+        report(keys, () -> false);
+      }
+      throw e;
+    }
   }
 
   private <T> T write(Request request, Decoder<T> decoder) {
@@ -193,8 +223,8 @@ public final class StoreKeyspace extends KeyspaceCalls
   }
 
   @Override
-  public void awaitDurableScans(Bytes anyKey) {
-    store.awaitDurableScans(name, anyKey, nanos);
+  public void awaitDurableScans(Bytes prefix) {
+    store.awaitDurableScans(name, prefix.isEmpty() ? ANY_KEY : prefix, nanos);
   }
 
   @Override

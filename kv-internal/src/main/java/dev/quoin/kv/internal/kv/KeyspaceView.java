@@ -7,6 +7,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.api.internal.WrappedCalls;
 import dev.quoin.kv.internal.store.Store;
@@ -18,18 +19,19 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the blocking and the asynchronous view of a keyspace have in common: the store, the timeout,
  * and the request for each write.
  */
-abstract sealed class KeyspaceCalls permits StoreKeyspace, StoreAsyncKeyspace {
+abstract sealed class KeyspaceView permits StoreKeyspace, StoreAsyncKeyspace {
   final Store store;
   final String name;
   final Duration timeout;
   final long nanos;
 
-  KeyspaceCalls(Store store, String name, Duration timeout) {
+  KeyspaceView(Store store, String name, Duration timeout) {
     Arguments.checkTimeout(timeout);
     this.store = store;
     this.name = name;
@@ -37,21 +39,29 @@ abstract sealed class KeyspaceCalls permits StoreKeyspace, StoreAsyncKeyspace {
     this.nanos = Arguments.nanos(timeout);
   }
 
-  /** Tells an enclosing transaction function, or a layer above a wrapper, about a read. */
+  /** Checks a read, and tells an enclosing transaction function about it. */
   final void beginRead(Bytes key, ReadOptions options) {
+    Objects.requireNonNull(key, "key");
     Objects.requireNonNull(options, "options");
     EscapedWrites.recordRead(store.owner(), name, key);
-    if (WrappedCalls.isListening()) {
-      WrappedCalls.report(new StoreKeyspace(store, name, timeout), List.of(key));
-    }
   }
 
   final void beginRead(Collection<Bytes> keys, ReadOptions options) {
     Objects.requireNonNull(options, "options");
     EscapedWrites.recordReads(store.owner(), name, keys);
-    if (WrappedCalls.isListening()) {
-      WrappedCalls.report(new StoreKeyspace(store, name, timeout), keys);
-    }
+  }
+
+  /** Tells the layer above a wrapper about a read, while {@link WrappedCalls#isListening}. */
+  final void report(Collection<Bytes> keys, BooleanSupplier hasSucceeded) {
+    WrappedCalls.report(new StoreKeyspace(store, name, timeout), keys, hasSucceeded);
+  }
+
+  /** Returns the key by which a scan is reported, or none if its range is empty. */
+  static List<Bytes> startOf(Scan scan) {
+    KeyRange range = scan.range();
+    return range.isEmpty()
+        ? List.of()
+        : List.of(Objects.requireNonNullElse(range.from(), Bytes.EMPTY));
   }
 
   static void checkPut(Bytes key, Bytes value, PutOptions options) {
@@ -109,7 +119,7 @@ abstract sealed class KeyspaceCalls permits StoreKeyspace, StoreAsyncKeyspace {
   }
 
   final Request expiryRequest(Bytes key) {
-    return new Request.GetExpiry(name, key, ReadOptions.DEFAULT);
+    return new Request.GetExpiry(name, Objects.requireNonNull(key, "key"), ReadOptions.DEFAULT);
   }
 
   final Request countRequest(KeyRange range, boolean withBytes) {
