@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.rocks.RocksEngineFactory;
 import dev.quoin.kv.tck.fault.UnsyncedWrites;
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,12 @@ class UnsyncedRocksTest extends PowerLossTck {
                 super.write(batch, Durability.BUFFERED);
               }
             });
+  }
+
+  /** The syncs in the background would often make up for the missing ones. */
+  @Override
+  protected Map<String, String> settings() {
+    return Map.of("sync-interval-millis", "0");
   }
 
   @Test

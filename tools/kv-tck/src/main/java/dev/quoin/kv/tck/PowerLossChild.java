@@ -31,14 +31,17 @@ final class PowerLossChild {
     this.engine = engine;
   }
 
-  /** Takes the directory, a seed, and the result of {@link EngineUnderTest#asArguments}. */
+  /**
+   * Takes the directory, a seed, the writes for each sync, and the result of {@link
+   * EngineUnderTest#asArguments}.
+   */
   public static void main(String[] arguments) {
     try {
       CrashChild.watchParent();
       report("OPENING");
-      EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 2);
+      EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 3);
       StorageEngine engine = subject.open(Path.of(arguments[0]), StorageListener.NONE);
-      new PowerLossChild(engine).run(Long.parseLong(arguments[1]));
+      new PowerLossChild(engine).run(Long.parseLong(arguments[1]), Integer.parseInt(arguments[2]));
     } catch (RuntimeException | Error e) {
       fail(e);
     }
@@ -80,10 +83,8 @@ final class PowerLossChild {
     return found;
   }
 
-  private void run(long seed) {
+  private void run(long seed, int syncEvery) {
     int[] found = count(engine);
-    // Some runs sync rarely, so that many writes are at risk.
-    int syncEvery = seed % 2 == 0 ? 4 : 300;
     report("FOUND " + found[0] + " " + found[1] + " " + found[2]);
     for (int thread = 0; thread < THREADS; thread++) {
       done.set(thread, found[thread]);

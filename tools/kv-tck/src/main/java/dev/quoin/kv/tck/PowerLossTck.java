@@ -53,8 +53,15 @@ public abstract class PowerLossTck {
     int rounds = Seeds.rounds("quoin.power.rounds", ROUNDS);
     for (int round = 0; round < rounds; round++) {
       try {
-        runUntilKilled(subject, home, writes, synced, random);
-        writes.losePower(random);
+        // The first round syncs often and loses all it can, to find an engine that never syncs.
+        // Some later ones sync rarely, so that many writes are at risk.
+        int syncEvery = round == 0 || random.nextBoolean() ? 4 : 300;
+        int lines = round == 0 ? 1500 : random.nextInt(random.nextBoolean() ? 50 : 1500);
+        List<String> arguments =
+            new ArrayList<>(List.of("" + home, "" + random.nextLong(), "" + syncEvery));
+        arguments.addAll(subject.asArguments());
+        runUntilKilled(arguments, writes, synced, lines);
+        writes.losePower(random, round == 0);
       } catch (AssertionError | IOException e) {
         throw new AssertionError("round " + round + ": " + e, e);
       }
@@ -69,14 +76,7 @@ public abstract class PowerLossTck {
 
   /** Runs and kills a child process, checking what it recovered and recording what it synced. */
   private void runUntilKilled(
-      EngineUnderTest subject,
-      Path home,
-      UnsyncedWrites writes,
-      int[] synced,
-      SplittableRandom random) {
-    List<String> arguments = new ArrayList<>(List.of("" + home, "" + random.nextLong()));
-    arguments.addAll(subject.asArguments());
-    int killAfterLines = random.nextInt(random.nextBoolean() ? 50 : 1500);
+      List<String> arguments, UnsyncedWrites writes, int[] synced, int killAfterLines) {
     try (ChildJvm child =
         ChildJvm.startToKill(
             writes.command(), PowerLossChild.class, arguments, scratch.resolve("errors"))) {

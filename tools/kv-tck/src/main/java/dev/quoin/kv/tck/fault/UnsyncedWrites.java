@@ -1,5 +1,6 @@
 package dev.quoin.kv.tck.fault;
 
+import dev.quoin.kv.spi.internal.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -100,6 +101,12 @@ public final class UnsyncedWrites {
 
   /** Rolls the files back as if the power had failed when the process was killed. */
   public void losePower(SplittableRandom random) throws IOException {
+    losePower(random, false);
+  }
+
+  /** Like {@link #losePower(SplittableRandom)}, but may be told to keep no unsynced write. */
+  @Internal
+  public void losePower(SplittableRandom random, boolean losesAll) throws IOException {
     Map<Long, List<Write>> writes = new HashMap<>();
     List<Removal> removals = new ArrayList<>();
     read(writes, removals);
@@ -111,7 +118,7 @@ public final class UnsyncedWrites {
     for (Path file : files(directory)) {
       List<Write> unsynced = writes.get((Long) Files.getAttribute(file, "unix:ino"));
       if (unsynced != null && !unsynced.isEmpty()) {
-        Files.write(file, rollBack(Files.readAllBytes(file), unsynced, random));
+        Files.write(file, rollBack(Files.readAllBytes(file), unsynced, random, losesAll));
       }
     }
     for (Path left : files(journal.resolveSibling("."))) {
@@ -152,10 +159,11 @@ public final class UnsyncedWrites {
     }
   }
 
-  private static byte[] rollBack(byte[] now, List<Write> writes, SplittableRandom random) {
+  private static byte[] rollBack(
+      byte[] now, List<Write> writes, SplittableRandom random, boolean losesAll) {
     int all = writes.size();
-    int moment = random.nextInt(all + 1);
-    boolean mixed = random.nextInt(3) > 0;
+    int moment = losesAll ? 0 : random.nextInt(all + 1);
+    boolean mixed = !losesAll && random.nextInt(3) > 0;
     long longest = now.length;
     for (Write write : writes) {
       longest = Math.max(longest, write.size);
