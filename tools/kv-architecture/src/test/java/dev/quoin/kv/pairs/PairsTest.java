@@ -70,7 +70,7 @@ final class PairsTest {
   @Test
   @Tag("integration")
   void committedSeedReachesEveryPairThatIsNotExcluded() {
-    Set<Pair> met = run(7, true);
+    Set<Pair> met = run(6, true);
 
     assertThat(
             CALLS.keySet().stream()
