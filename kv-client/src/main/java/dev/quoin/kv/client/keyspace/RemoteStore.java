@@ -70,7 +70,7 @@ public final class RemoteStore implements Store {
   private final Calls blocking;
   private final Calls async;
 
-  /** Whether this view makes the steps of an accepted call, which go on while the client closes. */
+  /** Whether this view makes the steps of an accepted call, which continue during a close. */
   private final boolean isAccepted;
 
   public RemoteStore(Calls calls, ShardMaps maps, Platform platform) {

@@ -39,7 +39,7 @@ abstract sealed class KeyspaceView permits StoreKeyspace, StoreAsyncKeyspace {
     this.nanos = Arguments.nanos(timeout);
   }
 
-  /** Checks a read, and tells an enclosing transaction function about it. */
+  /** Checks a read, and reports it to an enclosing transaction function. */
   final void beginRead(Bytes key, ReadOptions options) {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(options, "options");
@@ -51,7 +51,7 @@ abstract sealed class KeyspaceView permits StoreKeyspace, StoreAsyncKeyspace {
     EscapedWrites.recordReads(store.owner(), name, keys);
   }
 
-  /** Tells the layer above a wrapper about a read, while {@link WrappedCalls#isListening}. */
+  /** Reports a read to the layer above a wrapper, while {@link WrappedCalls#isListening}. */
   final void report(Collection<Bytes> keys, BooleanSupplier hasSucceeded) {
     WrappedCalls.report(new StoreKeyspace(store, name, timeout), keys, hasSucceeded);
   }

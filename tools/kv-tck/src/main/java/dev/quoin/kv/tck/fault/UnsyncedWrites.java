@@ -104,7 +104,7 @@ public final class UnsyncedWrites {
     losePower(random, false);
   }
 
-  /** Like {@link #losePower(SplittableRandom)}, but may be told to keep no unsynced write. */
+  /** Like {@link #losePower(SplittableRandom)}, but can discard every unsynced write. */
   @Internal
   public void losePower(SplittableRandom random, boolean losesAll) throws IOException {
     Map<Long, List<Write>> writes = new HashMap<>();
